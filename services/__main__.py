@@ -13,11 +13,12 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 from importlib import import_module
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import typer
 
@@ -27,9 +28,6 @@ from thidua.cli.terminal import echo
 from thidua.errors import SettingsError
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 PORTS: Final = {
     "door": 8081,

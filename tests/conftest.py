@@ -4,8 +4,9 @@ import fcntl
 import os
 import re
 import shutil
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 import structlog
@@ -20,11 +21,7 @@ from thidua.deciding import Judgement, RefusalFacts, Refused
 from thidua.garbage_collection import collect_seldom
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import translate_fact
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.demo.sandbox import Sandbox
 
 pytest_plugins = [
     "tests.support.server_fixtures",

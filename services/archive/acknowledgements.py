@@ -10,15 +10,12 @@ from __future__ import annotations
 
 import json
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from thidua.atomic_files import write_whole
 from thidua.audit.checks import Verdict
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.archive.check_results import VerificationRecord
+lazy from services.archive.check_results import VerificationRecord
 
 FILE: Final = "acknowledged-findings.json"
 CHECK: Final = "V11"

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import time
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Sequence
+from typing import Final
 
 from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from services.archive.auto_trim import AutoTrimmer
 from services.archive.compaction import ArchiveCompactor
@@ -33,14 +35,8 @@ from thidua.clock import WallClock
 from thidua_server.redis_log.replication import ReplicatedRedis
 from thidua_server.service.background import BackgroundTask
 from thidua_server.service.sentinel import is_sentinel_url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from sqlalchemy import Engine
-
-    from services.archive.cosigning import CosignatureCollector
-    from thidua.tlog.policy import Policy
+lazy from services.archive.cosigning import CosignatureCollector
+lazy from thidua.tlog.policy import Policy
 
 POLL_SECONDS: Final = 0.5
 

@@ -8,7 +8,7 @@ The same safety rules apply as for the ``thidua log trim`` command. Only backed-
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
 from redis.exceptions import RedisError
@@ -21,14 +21,11 @@ from services.archive.trimming import (
     trim_log_to,
 )
 from thidua.errors import ThiduaError
-from thidua.tlog.notes import read_checkpoint
-
-if TYPE_CHECKING:
-    from services.archive.store import SealedLog
-    from thidua.tlog.notes import Checkpoint
-    from thidua.tlog.policy import Policy
-    from thidua.tlog.tiles import TileFolder
-    from thidua_server.redis_log.redis_log import RedisLog
+from thidua.tlog.notes import Checkpoint, read_checkpoint
+lazy from services.archive.store import SealedLog
+lazy from thidua.tlog.policy import Policy
+lazy from thidua.tlog.tiles import TileFolder
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 log = structlog.get_logger(__name__)
 

@@ -5,14 +5,12 @@ from __future__ import annotations
 import json
 from collections import Counter
 from dataclasses import asdict, dataclass, replace
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from thidua.atomic_files import write_whole
 from thidua.audit.caveats import Severity
 from thidua.audit.checks import CHECKS, Verdict
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 FILE: Final = "checks.json"
 MAX_STORED_CHECKS: Final = 20

@@ -13,9 +13,11 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
+from collections.abc import Callable, Iterator
+from datetime import date
 from functools import lru_cache
 from itertools import groupby, pairwise
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
 
@@ -24,15 +26,9 @@ from thidua.log.entry import arrival_of
 from thidua.tlog.kept_notes import PACKED, KeptNotes
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.prints import FOLDER as PRINTS
-from thidua.tlog.tiles import KEPT, WIDTH
+from thidua.tlog.tiles import KEPT, WIDTH, TileFolder
 from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from datetime import date
-
-    from services.archive.store import Archive
-    from thidua.tlog.tiles import TileFolder
+lazy from services.archive.store import Archive
 
 log = structlog.get_logger(__name__)
 

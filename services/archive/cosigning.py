@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import httpx
 import structlog
@@ -17,11 +17,9 @@ from thidua.network import failure_reason
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.witness import SIZE_TYPE, write_request
 from thidua_server.service.background import BackgroundTask
-
-if TYPE_CHECKING:
-    from services.archive.store import Archive, SealedLog
-    from thidua.tlog.notes import Checkpoint
-    from thidua.tlog.policy import Policy
+lazy from services.archive.store import Archive, SealedLog
+lazy from thidua.tlog.notes import Checkpoint
+lazy from thidua.tlog.policy import Policy
 
 log = structlog.get_logger(__name__)
 

@@ -7,12 +7,16 @@ A cursor is a position and a prefix of the Merkle root at that position, so it i
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, NamedTuple
+from datetime import date
+from typing import Final, NamedTuple
+
+lazy from sqlalchemy import Engine
 
 from services.archive.outgoing import OutgoingEvent, outgoing_event
 from services.archive.pending_takedowns import PendingTakedowns
-from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.engine.withholding import TextMask, load_mask
 from services.reporting.projections.keys.invitations import invitations
 from services.reporting.projections.keys.keys import keys
@@ -23,17 +27,8 @@ from services.reporting.queries.year.audiences import list_audience
 from thidua.client.feed import FeedFilter, FeedPage, HistoryLostError
 from thidua.errors import RejectError, RetryError
 from thidua.log import read_entry
-from thidua.tlog.tiles import WIDTH
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from datetime import date
-
-    from sqlalchemy import Engine
-
-    from services.archive.store import SealedLog
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.tlog.tiles import TileFolder
+from thidua.tlog.tiles import WIDTH, TileFolder
+lazy from services.archive.store import SealedLog
 
 START: Final = "0"
 LATEST: Final = "latest"

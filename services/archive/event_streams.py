@@ -13,20 +13,17 @@ import asyncio
 import json
 import time
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import structlog
 from redis.exceptions import ResponseError
 
-from services.archive.event_source import position_of
+from services.archive.event_source import Batch, EventSource, Head, position_of
 from services.archive.subscribers import BUILT_IN_SUBSCRIBERS, subscribers_with_redis_user
 from thidua.log.names import parse_stream_id
 from thidua_server.redis_log.replication import ReplicatedRedis
 from thidua_server.service.background import BackgroundTask
-
-if TYPE_CHECKING:
-    from services.archive.event_source import Batch, EventSource, Head
-    from thidua.log import Names
+lazy from thidua.log import Names
 
 log = structlog.get_logger(__name__)
 

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Awaitable, Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projector.as_of import read_models_as_of
@@ -20,13 +22,7 @@ from thidua.atomic_files import write_whole
 from thidua.file_presence import exists
 from thidua.tlog.prints import FOLDER, PublishedPrints
 from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from sqlalchemy import Engine
-
-    from services.archive.store import Archive, SealedLog
+lazy from services.archive.store import Archive, SealedLog
 
 log = structlog.get_logger(__name__)
 

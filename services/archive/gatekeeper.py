@@ -8,20 +8,15 @@ reopens after all archived entries have been compared byte for byte with the log
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Final
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from typing import Final
 
 import structlog
 
-from services.archive.store import archived_page_reader
-from thidua.log import EntryError
+from services.archive.store import Archive, SealedLog, archived_page_reader
+from thidua.log import Entry, EntryError, EventLog
 from thidua_server.redis_log.redis_log import RedisLog
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-
-    from services.archive.auto_trim import AutoTrimmer
-    from services.archive.store import Archive, SealedLog
-    from thidua.log import Entry, EventLog
+lazy from services.archive.auto_trim import AutoTrimmer
 
 log = structlog.get_logger(__name__)
 

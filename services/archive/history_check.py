@@ -3,23 +3,18 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
+lazy from sqlalchemy import Engine
 
 from services.archive.gatekeeper import has_commit_point
 from services.reporting.engine.database import has_bookkeeping_tables
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projections.log.entries import timeline
-from thidua.log import read_entry
+from thidua.log import EventLog, read_entry
 from thidua.signing import parse_jws
 from thidua_server.service.store_faults import StoreFault, fault_of
-
-if TYPE_CHECKING:
-    from sqlalchemy import Engine
-
-    from services.archive.store import SealedLog
-    from thidua.log import EventLog
+lazy from services.archive.store import SealedLog
 
 
 async def check_read_model_history(

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.archive.acknowledgements import unacknowledged_failures
-from services.archive.check_results import read_checks
+from services.archive.check_results import VerificationRecord, read_checks
 from services.archive.restores import read_unannounced_restores
 from services.archive.table_check import read_table_check
 from thidua.audit.checks import Verdict
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.archive.check_results import VerificationRecord
 
 _THIRD_PARTY_CHECKS: Final = frozenset({"V04", "V11"})
 """The checks that others can make fail on a sound log: a witness that does not sign, or a publisher that names a wrong checkpoint."""

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterable, Iterator
 from datetime import date
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol
+from typing import Any, Final, NamedTuple, Protocol
 
 from thidua.clock import format_ms, from_ms, local_day
 from thidua.contracts import ballots as b
@@ -15,12 +16,8 @@ from thidua.contracts import units as u
 from thidua.contracts import wire_names
 from thidua.contracts.base import next_year
 from thidua.signing.jws import read_accepted_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.reporting.engine.withholding import TextMask
-    from thidua.log import Entry
+lazy from services.reporting.engine.withholding import TextMask
+lazy from thidua.log import Entry
 
 _COPIED_ATTRIBUTES: Final = (
     *("specversion", "id", "source", "type", "subject", "time", "datacontenttype"),

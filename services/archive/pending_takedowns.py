@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import json
 import threading
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.contracts.units import FileTakenDown, TextWithheld
 from thidua.errors import RetryError
 from thidua.log import read_entry
 from thidua.signing.jws import payload_of
-
-if TYPE_CHECKING:
-    from services.archive.store import SealedLog
+lazy from services.archive.store import SealedLog
 
 MAX_ENTRIES_PER_CALL: Final = 10_000
 """Keeps one request short. The next one continues the search."""

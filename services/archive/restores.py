@@ -10,8 +10,11 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from pathlib import Path
+from typing import Final
 
 import structlog
 
@@ -23,14 +26,8 @@ from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
 from thidua.signing import payload_of
 from thidua_server.service.background import BackgroundTask
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.archive.store import Archive, SealedLog
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from services.archive.store import Archive, SealedLog
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 log = structlog.get_logger(__name__)
 

@@ -9,17 +9,14 @@ from __future__ import annotations
 
 import json
 import sqlite3
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.tlog.tiles import TileFolder
 
 FILE: Final = "sealed-state.sqlite3"
 SAVE_INTERVAL: Final = 1_000

@@ -7,28 +7,23 @@ Only one process does this, and it also decides whether writes to the log are al
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Final
+from collections.abc import Awaitable, Callable
+from typing import Final
 
 import structlog
+lazy from faststream.redis import RedisBroker
 
 from services.archive.gatekeeper import CLOSED, PAGE, WriteGateController
 from services.archive.metrics import ArchiveMetrics
-from services.archive.store import ArchiveLockedError
+from services.archive.store import Archive, ArchiveLockedError
 from thidua.errors import StopError, ThiduaError
 from thidua.signing import parse_jws
 from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua_server.service.stream_reader import Follower
 from thidua_server.service.tracing import ConsumerSpans, traced
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from faststream.redis import RedisBroker
-
-    from services.archive.auto_trim import AutoTrimmer
-    from services.archive.store import Archive
-    from thidua.log import EventLog
-    from thidua_server.service.in_order import RawEntry
+lazy from services.archive.auto_trim import AutoTrimmer
+lazy from thidua.log import EventLog
+lazy from thidua_server.service.in_order import RawEntry
 
 log = structlog.get_logger(__name__)
 

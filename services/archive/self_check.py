@@ -7,32 +7,31 @@ import json
 import os
 import shutil
 import sys
+from collections.abc import Callable
 from contextlib import suppress
-from datetime import timedelta
+from datetime import datetime, timedelta
 from itertools import takewhile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import structlog
 
 from services.archive.acknowledgements import unacknowledged_failures
-from services.archive.check_results import check_result_from_report, read_checks, store_check
+from services.archive.check_results import (
+    VerificationRecord,
+    check_result_from_report,
+    read_checks,
+    store_check,
+)
 from services.archive.fingerprint_publishing import are_fingerprints_published, task_while_idle
 from thidua.atomic_files import write_whole
 from thidua.audit.checks import Verdict
 from thidua.clock import format_instant, parse_instant
 from thidua.errors import RetryError
 from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-
-    from services.archive.check_results import VerificationRecord
-    from services.archive.store import Archive, SealedLog
-    from thidua.tlog.policy import Policy
-    from thidua_server.service.background import BackgroundTask
+from thidua.tlog.policy import Policy, write_policy
+lazy from services.archive.store import Archive, SealedLog
+lazy from thidua_server.service.background import BackgroundTask
 
 log = structlog.get_logger(__name__)
 

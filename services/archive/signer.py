@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final
 
 from thidua.atomic_files import sync_folders, write_whole
 from thidua.ownership import copy_owner
@@ -11,17 +13,11 @@ from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.kept_notes import PACK, KeptNotes, write_pack
 from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.log_keys import LOG_KEYS, names_key, write_log_keys
-from thidua.tlog.notes import MOST_NOTE_BYTES, NoteSigner, read_checkpoint, read_note
+from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, NoteSigner, read_checkpoint, read_note
 from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.prints import read_prints
 from thidua.tlog.tiles import CHECKPOINT, KEPT, TileFolder, kept_path, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from thidua.tlog.notes import NoteKey
 
 _PEM_START: Final = b"-----BEGIN"
 

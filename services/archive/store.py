@@ -13,15 +13,17 @@ import fcntl
 import json
 import os
 import threading
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, replace
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import structlog
 
 from services.archive.sealed_state import VerifierStateCache
 from thidua.atomic_files import write_whole
-from thidua.audit.authentic import NotAuthenticError
+from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError, RetryError, StopError, ThiduaError
 from thidua.file_presence import exists, may_exist
 from thidua.journal import Journal
@@ -45,13 +47,7 @@ from thidua.tlog.notes import (
 )
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, kept_path, read_inside
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.tlog.kept_notes import KeptNotes
+lazy from thidua.tlog.kept_notes import KeptNotes
 
 log = structlog.get_logger(__name__)
 

@@ -9,12 +9,16 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections.abc import Callable
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from pathlib import Path
+from typing import Final
 
 import structlog
+lazy from sqlalchemy import Engine
 
-from services.archive.check_results import read_checks
+from services.archive.check_results import VerificationRecord, read_checks
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projector.fingerprint import (
@@ -28,16 +32,7 @@ from thidua.clock import format_instant
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.prints import FOLDER, compare, read_prints
 from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-    from pathlib import Path
-
-    from sqlalchemy import Engine
-
-    from services.archive.check_results import VerificationRecord
-    from services.archive.store import Archive
+lazy from services.archive.store import Archive
 
 log = structlog.get_logger(__name__)
 

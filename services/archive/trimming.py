@@ -10,23 +10,18 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from itertools import chain, islice
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
 from thidua.language import both
 from thidua.log import EntryError
 from thidua.tlog.kept_notes import KeptNotes
-from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
-from thidua.tlog.tiles import CHECKPOINT, KEPT, read_inside
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.tlog.notes import Checkpoint
-    from thidua.tlog.policy import Policy
-    from thidua.tlog.tiles import TileFolder
-    from thidua_server.redis_log.redis_log import RedisLog
+from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
+from thidua.tlog.tiles import CHECKPOINT, KEPT, TileFolder, read_inside
+lazy from thidua.tlog.policy import Policy
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 FOLLOWERS: Final = (*SERVICES, "projector", "archive")
 PAGE: Final = 1000

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator, Mapping
+from datetime import date, datetime
 from functools import cached_property
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import NamedTuple, TypeAlias
 
-from services.ballots.domain import JUDGE
+from services.ballots.domain import JUDGE, Cycle
 from services.ballots.domain.awards.conferring import current_reward_amount
 from services.ballots.domain.commendations import available_titles
 from services.ballots.domain.conference.meeting import (
@@ -60,15 +62,9 @@ from thidua_server.rules.awards import Rejection, recorded_rejection
 from thidua_server.rules.meetings import MeetingKind, is_by_election, is_put_to_meeting
 from thidua_server.rules.opaque_state import OpaqueState, unwrap
 from thidua_server.rules.seats import Seat
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
-    from datetime import date, datetime
-
-    from services.ballots.domain import Cycle
-    from services.ballots.domain.nominations.eligibility import Ranking
-    from thidua.contracts.rulebook import Question
-    from thidua.contracts.units import RequiredPaper
+lazy from services.ballots.domain.nominations.eligibility import Ranking
+lazy from thidua.contracts.rulebook import Question
+lazy from thidua.contracts.units import RequiredPaper
 
 __all__ = [
     "JUDGE",

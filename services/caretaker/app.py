@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import asyncio
 import os
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
 from fastapi import FastAPI, Response
@@ -30,9 +31,6 @@ from thidua.language import Language
 from thidua_server.service.background import BackgroundTask
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.metrics import Figures
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 log = structlog.get_logger(__name__)
 

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import logging
+from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from typing import Final
 
 import structlog
 import typer
@@ -20,6 +22,7 @@ from services.caretaker.health.assessment import (
     CARETAKER,
     REPLICAS_WARNING,
     CaretakerStatus,
+    HealthSnapshot,
     assess_health,
 )
 from services.caretaker.health.damage import damage_warnings
@@ -27,14 +30,8 @@ from services.caretaker.health.key_changes import recent_key_changes
 from services.caretaker.health.polling import HealthPoller, create_poller, parse_metrics
 from thidua.errors import SettingsError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-
-    from services.caretaker.alerts.settings import AlertSettings
-    from services.caretaker.health.assessment import HealthSnapshot
-    from services.caretaker.health.backup_report import BackupReport
+lazy from services.caretaker.alerts.settings import AlertSettings
+lazy from services.caretaker.health.backup_report import BackupReport
 
 log = structlog.get_logger(__name__)
 

@@ -8,9 +8,10 @@ golden`` saves the document.
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from datetime import date, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from urllib.parse import unquote
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -39,9 +40,6 @@ from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey, parse_jws, sign
 from thidua_server.service.app import ServiceSettings
 from thidua_server.service.stream_reader import FOLLOW
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 Json = dict[str, Any]
 

@@ -11,12 +11,10 @@ from __future__ import annotations
 import ctypes
 import sys
 import time
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable
+from typing import Final
 
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 BOOT_SECONDS: Final = 120.0
 """The uptime at which the wait ends anyway, so that a machine without a time server starts too."""

@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import threading
-from typing import TYPE_CHECKING, Final, NamedTuple
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Hashable, Iterable
-
+from collections.abc import Callable, Collection, Hashable, Iterable
+from typing import Final, NamedTuple
 
 LONGEST_PAUSE_MS: Final = 600_000
 

@@ -19,12 +19,10 @@ import sys
 import threading
 import time
 import traceback
+from collections.abc import Callable, Generator
 from multiprocessing.connection import Connection, Pipe
 from multiprocessing.reduction import recv_handle, send_handle
-from typing import IO, TYPE_CHECKING, Any, Final, Literal, TypeVar, overload
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
+from typing import IO, Any, Final, Literal, TypeVar, overload
 
 T = TypeVar("T")
 Limit = Literal["memory", "time", "busy"]

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+from typing import Annotated, Final, NamedTuple
 
 from pydantic import AwareDatetime, Field, ValidationError
 
@@ -23,9 +24,6 @@ from thidua.refusals.fact_steps import Phrase
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
 from thidua.signing.trial import TRIAL_TYP, with_event_header
 from thidua_server.rules.sandbox_time import LAST_ARRIVAL_MS, too_early
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 
 class NotAdmittedError(RejectError):

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
 from fastapi import FastAPI
@@ -43,9 +44,6 @@ from thidua_server.service.stream_reader import (
 )
 from thidua_server.service.tracing import FASTAPI, Tracing, stop
 from thidua_server.service.whole_log import whole_log
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 log = structlog.get_logger(__name__)
 

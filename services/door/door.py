@@ -8,8 +8,9 @@ only after it has been stored.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import nullcontext, suppress
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 import structlog
 from redis.exceptions import RedisError
@@ -44,13 +45,9 @@ from thidua.clock import WallClock, from_ms, local_day
 from thidua.deciding.batch import dry_run
 from thidua.log import Admission, Admitted, ClockJumped, Drain, Fenced, GateClosed, InboxFull
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.signing import ParsedJws, SigningKey
-    from thidua_server.redis_log.redis_log import RedisLog
-    from thidua_server.service.tracing import Tracing
+lazy from thidua.signing import ParsedJws, SigningKey
+lazy from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.service.tracing import Tracing
 
 log = structlog.get_logger(__name__)
 

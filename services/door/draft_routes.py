@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Header, Path, Request, Response
 from pydantic import BaseModel, ConfigDict, ValidationError
@@ -16,11 +16,9 @@ from services.door.statements import verify_signed_request
 from thidua.client.evidence import RequestStatement
 from thidua.clock import WallClock, format_instant
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from services.door.door import Door
-    from services.door.settings import DoorSettings
-    from thidua.deciding.registry import Key
+lazy from services.door.door import Door
+lazy from services.door.settings import DoorSettings
+lazy from thidua.deciding.registry import Key
 
 PATH: Final = "/v1/drafts"
 MAX_BODY_BYTES: Final = 400_000

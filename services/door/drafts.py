@@ -8,22 +8,18 @@ browser. A draft's id is the id of the event that it becomes, so the log shows w
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from collections.abc import Sequence
+from typing import Annotated, Any, Final
 
 from pydantic import BaseModel, ConfigDict, Field, StringConstraints
+lazy from redis.asyncio import Redis
 
 from services.door.admission import NotAdmittedError
 from thidua.deciding.log_index import id_key
 from thidua.refusals import Code
 from thidua_server.redis_log.redis_log import Script
 from thidua_server.redis_log.replication import ReplicatedRedis
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from redis.asyncio import Redis
-
-    from thidua.log import Names
+lazy from thidua.log import Names
 
 MAX_DRAFTS: Final = 20
 """The maximum number of drafts per unit or authority."""

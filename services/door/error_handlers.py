@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from fastapi import FastAPI, Request, Response
 from fastapi.exceptions import RequestValidationError
 from redis.exceptions import RedisError
@@ -15,9 +13,7 @@ from services.door.redis_errors import log_redis_error
 from services.door.responses import RETRY_SECONDS, error_response
 from thidua.errors import LogTrimmedError
 from thidua.refusals import Code, problem
-
-if TYPE_CHECKING:
-    from services.door.metrics import DoorMetrics
+lazy from services.door.metrics import DoorMetrics
 
 
 def install_error_handlers(app: FastAPI, metrics: DoorMetrics) -> None:

@@ -8,16 +8,13 @@ authoritative: every result is checked against the log entry at that position.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import Any, Final, NamedTuple
+
+lazy from redis.asyncio import Redis
 
 from thidua_server.redis_log.redis_log import Script
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from redis.asyncio import Redis
-
-    from thidua.log import Names
+lazy from thidua.log import Names
 
 _INDEX_SCRIPT: Final = Script("event_index.lua", "services.door")
 _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}")

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
-from services.door.admission import NotAdmittedError, UnverifiedError, parse_envelope, parse_token
+from services.door.admission import (
+    AuthenticatedEvent,
+    NotAdmittedError,
+    UnverifiedError,
+    parse_envelope,
+    parse_token,
+)
 from thidua_server.service.event_lines import EventLines
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.door.admission import AuthenticatedEvent
 
 
 class AdmissionLines:

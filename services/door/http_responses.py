@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import Response
 
@@ -13,10 +14,6 @@ from services.door.openapi import (
 )
 from services.door.responses import RETRY_SECONDS
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
 
 ACCEPTED: Final = 202
 

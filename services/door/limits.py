@@ -6,16 +6,14 @@ import math
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.common.access.publisher_tokens import is_publisher_token_missing
 from services.door.admission import NotAdmittedError
 from services.door.certificate_subject import common_name
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-
-if TYPE_CHECKING:
-    from services.door.traces import RequestTrace
+lazy from services.door.traces import RequestTrace
 
 BURST_SECONDS: Final = 10
 """The burst size of the rate limiter, in seconds' worth of the average rate."""

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections.abc import Iterable, Sequence
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from services.door.admission import NotAdmittedError
+from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from services.door.event_index import EventIndex, IndexedEvent
 from services.door.outcomes import UnloggedResponse
 from services.door.recent_events import LATEST, RecentEventCache
@@ -24,21 +25,14 @@ from thidua.client.receipts import DOOR, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import service_source
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.refusals import Code
-from thidua.signing import parse_jws
+from thidua.signing import SigningKey, parse_jws
 from thidua_server.redis_log.replication import ReplicatedRedis
 from thidua_server.service.indexing import entries_under, standing
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from services.door.admission import AuthenticatedEvent
-    from thidua.log import Entry
-    from thidua.signing import SigningKey
-    from thidua_server.redis_log.entry_index import EntryIndex
-    from thidua_server.redis_log.redis_log import RedisLog
-    from thidua_server.service.in_order import RawEntry
+lazy from thidua_server.redis_log.entry_index import EntryIndex
+lazy from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.service.in_order import RawEntry
 
 PAGE: Final = 1000
 FOLLOWERS: Final = (*SERVICES, "projector", "archive")

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter as Tally
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
 from thidua_server.service.metrics import Metrics
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from thidua.refusals import Code
+lazy from thidua.refusals import Code
 
 
 class DoorMetrics(Metrics):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Header, Path, Query, Response
 
@@ -23,9 +23,7 @@ from services.door.requests import (
     prefers_signed_receipts,
 )
 from thidua.refusals import Code, problem
-
-if TYPE_CHECKING:
-    from services.door.door import Door
+lazy from services.door.door import Door
 
 REFUSED: Final = 422
 VARY: Final = {"vary": "Accept, Prefer"}

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping, Sequence
+from typing import Final
 
 from services.door.event_index import IndexedEvent
 from services.door.outcomes import OutcomeTracker
@@ -13,11 +14,7 @@ from thidua.contracts.envelope import type_of
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.signing.jws import read_accepted_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.log import Entry
+lazy from thidua.log import Entry
 
 _REGISTRY_TYPES: Final = frozenset(
     name for name, contract in CONTRACTS.items() if contract.scope is Scope.REGISTRY

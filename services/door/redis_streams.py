@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import json
-from contextlib import nullcontext
+from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import structlog
+lazy from faststream.redis import RedisBroker
+lazy from redis.asyncio import Redis
 
 from services.door.admission import (
     AuthenticatedEvent,
@@ -18,25 +21,15 @@ from services.door.admission import (
 )
 from services.door.responses import problem_details
 from services.door.stream_entries import read_stream_event
-from services.door.traces import open_admission_spans
+from services.door.traces import ArrivingEvents, open_admission_spans
 from thidua.errors import RetryError
-from thidua.log import Drain, Receipt, UnloggedAnswer
+from thidua.log import Drain, Names, Receipt, UnloggedAnswer
 from thidua.log.names import parse_stream_id
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.service.stream_reader import Follower
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from contextlib import AbstractContextManager
-
-    from faststream.redis import RedisBroker
-    from redis.asyncio import Redis
-
-    from services.door.door import Door
-    from services.door.traces import ArrivingEvents
-    from thidua.log import Names
-    from thidua_server.service.in_order import RawEntry
+lazy from services.door.door import Door
+lazy from thidua_server.service.in_order import RawEntry
 
 log = structlog.get_logger(__name__)
 

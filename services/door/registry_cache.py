@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
 
 from thidua.clock import to_ms
 from thidua.contracts import Event
 from thidua.deciding.registry import Key, Registry
 from thidua.deciding.state import Registries
 from thidua.signing import payload_of
-from thidua.words.terms import CLUSTER
+from thidua.words.terms import CLUSTER, Terms
 from thidua_server.rules.sandbox_time import LAST_ARRIVAL_MS
-
-if TYPE_CHECKING:
-    from thidua.log import Entry
-    from thidua.words.terms import Terms
+lazy from thidua.log import Entry
 
 
 class RegistryCache:

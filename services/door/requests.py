@@ -5,9 +5,10 @@ from __future__ import annotations
 import asyncio
 import json
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from starlette.requests import ClientDisconnect
+lazy from fastapi import Request
 
 from services.common.access.credentials import read_credentials
 from services.door.admission import NotAdmittedError, parse_token
@@ -16,9 +17,6 @@ from thidua.errors import MalformedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import parse_payload
-
-if TYPE_CHECKING:
-    from fastapi import Request
 
 BOM: Final = b"\xef\xbb\xbf"
 _JSON_FIRST_BYTES: Final = frozenset({b"[", b"{", b'"'})

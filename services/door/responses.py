@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.door.admission import NotAdmittedError
 from services.door.event_types import event_type_path
@@ -13,11 +13,9 @@ from thidua.client.validation import form_faults
 from thidua.clock import format_ms
 from thidua.refusals import CATALOGUE, Code, Stage, problem
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from services.door.outcomes import UnloggedResponse
-    from thidua.log import Entry
-    from thidua.words.terms import Terms
+lazy from services.door.outcomes import UnloggedResponse
+lazy from thidua.log import Entry
+lazy from thidua.words.terms import Terms
 
 RETRY_SECONDS: Final = 2
 """The number of seconds that a client should wait before resubmitting an event that was not stored."""

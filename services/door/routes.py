@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Header, Query, Request, Response
 
@@ -22,10 +22,8 @@ from services.door.requests import (
     read_tokens,
 )
 from services.door.traces import RequestTrace
-
-if TYPE_CHECKING:
-    from services.door.door import Door
-    from services.door.settings import DoorSettings
+lazy from services.door.door import Door
+lazy from services.door.settings import DoorSettings
 
 DRY_RUN_SECONDS: Final = 10.0
 """The default number of seconds to wait for the result of a dry run."""

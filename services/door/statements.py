@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.common.access.credentials import CURRENT
 from services.common.access.readers import check_client_token, check_unit_active
 from services.common.access.statements import check_statement
@@ -14,14 +12,11 @@ from thidua.client.evidence import (
     UploadStatement,
     heard,
 )
-from thidua.clock import local_day
+from thidua.clock import WallClock, local_day
 from thidua.errors import MalformedError
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from services.door.door import Door
-    from thidua.clock import WallClock
-    from thidua.deciding.registry import Key
+lazy from services.door.door import Door
+lazy from thidua.deciding.registry import Key
 
 
 async def verify_signed_request[S: (UploadStatement, DownloadStatement, RequestStatement)](

@@ -9,16 +9,14 @@ from __future__ import annotations
 
 import json
 import struct
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Mapping
+from typing import Final, NamedTuple
 
 from services.door.admission import UnverifiedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing.jws import MAX_TOKEN_BYTES
 from thidua_server.service.in_order import TRACEPARENT
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 EVENT_FIELD: Final = b"e"
 ENVELOPE_FIELD: Final = b"__data__"

@@ -2,26 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager
-from typing import TYPE_CHECKING, Final, Self
+from types import TracebackType
+from typing import Final, Self
 
-from opentelemetry.trace import SpanKind
+from opentelemetry.trace import Span, SpanKind
 
 from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from thidua.contracts import wire_names
 from thidua.contracts.ballots import VoteCast, VoteCorrected, WrittenOpinionReceived
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
 from thidua_server.service.logs import in_trace
-from thidua_server.service.tracing import CODE, about, traceparent
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from types import TracebackType
-
-    from opentelemetry.trace import Span
-
-    from thidua_server.service.tracing import Tracing
+from thidua_server.service.tracing import CODE, Tracing, about, traceparent
 
 VOTE_TYPES: Final = wire_names(
     VoteCast,

@@ -3,17 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from sqlalchemy import delete, func, insert, select, update
+from sqlalchemy import ColumnElement, Connection, delete, func, insert, select, update
 
-from services.notifications.store import addresses, mails
+from services.notifications.store import Store, addresses, mails
 from thidua.errors import RejectError
-
-if TYPE_CHECKING:
-    from sqlalchemy import ColumnElement, Connection
-
-    from services.notifications.store import Store
 
 MAX_ADDRESSES: Final = 5
 MAX_ADDITIONS_PER_DAY: Final = 10

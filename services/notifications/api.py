@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
+from datetime import datetime
+from typing import Annotated, Any, Final, NamedTuple
 
 from fastapi import APIRouter, Depends, Request
 from pydantic import BaseModel, ConfigDict, ValidationError
@@ -32,14 +34,9 @@ from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.clock import from_ms, local_day, to_ms
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from datetime import datetime
-
-    from services.common.access.guard import AccessConfiguration
-    from services.notifications.mailer import Mailer
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.common.access.guard import AccessConfiguration
+lazy from services.notifications.mailer import Mailer
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 PATH: Final = "/v1/notifications"
 _MAX_BODY_BYTES: Final = 2000

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import asyncio
 import threading
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from contextlib import AsyncExitStack, asynccontextmanager
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
-from fastapi import FastAPI
+from fastapi import FastAPI, Request, Response
 from fastapi.responses import JSONResponse
 from sqlalchemy.exc import SQLAlchemyError
+lazy from faststream.redis import RedisBroker
 
 from services.archive.event_source import EventSource, position_of
 from services.archive.store import SealedLog
@@ -40,15 +42,7 @@ from thidua_server.service.background import BackgroundTask
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.optional_settings import rejections
 from thidua_server.service.stream_reader import REDIS_SILENT, new_broker
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
-    from datetime import datetime
-
-    from fastapi import Request, Response
-    from faststream.redis import RedisBroker
-
-    from services.notifications.smtp import SmtpSender
+lazy from services.notifications.smtp import SmtpSender
 
 log = structlog.get_logger(__name__)
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from datetime import datetime
+
+lazy from fastapi import Request
 
 from services.common.access.credentials import read_credentials
 from services.common.access.readers import AccessDenial, check_client_token
@@ -16,14 +18,8 @@ from thidua.clock import local_day
 from thidua.deciding.registry import Key
 from thidua.errors import MalformedError, RejectError
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from fastapi import Request
-
-    from services.common.access.guard import AccessConfiguration
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.common.access.guard import AccessConfiguration
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class RequestRefusedError(RejectError):

@@ -8,7 +8,7 @@ restored service starts mailing at the end of the log.
 from __future__ import annotations
 
 from contextlib import closing
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pydantic import BaseModel
 from sqlalchemy import delete, insert, select
@@ -16,9 +16,6 @@ from sqlalchemy import delete, insert, select
 from services.notifications.address_book import Address, find_addresses
 from services.notifications.store import FILE, TABLES, Store, addresses, endpoints
 from thidua.file_presence import exists
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 class Subscriptions(BaseModel, extra="forbid"):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from datetime import date, datetime
 
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.log.entries import timeline
@@ -15,11 +15,7 @@ from services.reporting.queries.year.audiences import list_active_members
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import wire_names
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
-
-if TYPE_CHECKING:
-    from datetime import date, datetime
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def running_cycles(read: ReadSnapshot) -> list[Cycle]:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from datetime import date, timedelta
-from typing import TYPE_CHECKING, Final, Literal
+from collections.abc import Iterator
+from datetime import date, datetime, timedelta
+from typing import Final, Literal
 
 from sqlalchemy.exc import SQLAlchemyError
 
@@ -17,11 +18,11 @@ from services.notifications.cluster_roles import (
 from services.notifications.letters import Item, describe_deadline, digest_letter, reminder_letter
 from services.notifications.outbox import enqueue
 from services.notifications.rules import task_link
-from services.notifications.store import set_variable
+from services.notifications.store import Store, set_variable
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.queries.progress import REMINDER_PERIOD
+from services.reporting.queries.progress import REMINDER_PERIOD, PendingStep
 from services.reporting.queries.registry.members import read_registry
 from services.reporting.queries.registry.unit_queries import get_name_lookup
 from services.reporting.queries.scoring.score_queries import list_cross_check_teams
@@ -30,14 +31,7 @@ from services.reporting.queries.year.board import read_progress_board
 from thidua.clock import LOCAL, local_day
 from thidua.deciding.registry import Frame, heirs, members_since
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
-    from services.notifications.store import Store
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.progress import PendingStep
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 DIGEST_HOUR: Final = 7
 """The local hour from which a day's digest is sent."""

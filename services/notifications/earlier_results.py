@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from services.reporting.projections.log.timeline import recorded_facts
+from services.reporting.projections.log.timeline import TimelineEntry, recorded_facts
+from thidua.contracts import EventData, wire_names
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts import wire_names
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _DERIVED_RESULTS: Final[dict[type[EventData], tuple[str, ...]]] = {
     u.RankingConsolidatedV3: (),

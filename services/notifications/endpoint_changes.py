@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
-from sqlalchemy import select
+from sqlalchemy import Connection, select
 from sqlalchemy.dialects.sqlite import insert
 
 from services.archive.event_source import position_of
-from services.notifications.store import endpoints, get_variable, set_variable
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from sqlalchemy import Connection
-
-    from services.notifications.store import Store
+from services.notifications.store import Store, endpoints, get_variable, set_variable
 
 log = structlog.get_logger(__name__)
 

@@ -8,30 +8,23 @@ text that an authority has hidden in the meantime is not sent, and a replay only
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from datetime import datetime
+from typing import Any, Final
 
 import structlog
 from sqlalchemy import select, update
+lazy import httpx
 
-from services.archive.event_source import position_of
+from services.archive.event_source import EventSource, position_of
 from services.notifications.back_off import retry_delay
 from services.notifications.intake import position_after_loss
-from services.notifications.store import endpoints
+from services.notifications.store import Store, endpoints
 from services.notifications.webhook import WebhookError, send_webhook
-from thidua.client.feed import HistoryLostError
+from thidua.client.feed import FeedPage, HistoryLostError
 from thidua.clock import to_ms
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-
-    import httpx
-
-    from services.archive.event_source import EventSource
-    from services.notifications.settings import Endpoint
-    from services.notifications.store import Store
-    from thidua.client.feed import FeedPage
+lazy from services.notifications.settings import Endpoint
 
 log = structlog.get_logger(__name__)
 

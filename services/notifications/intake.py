@@ -7,16 +7,19 @@ it is delivered.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING, Any, Final
+from datetime import datetime
+from typing import Any, Final
 
 import structlog
-from sqlalchemy import delete, insert, select
+from sqlalchemy import Connection, delete, insert, select
 
-from services.archive.event_source import START, position_of
+from services.archive.event_source import START, EventSource, position_of
 from services.notifications.cluster_roles import running_cycles
 from services.notifications.outbox import withhold_text
 from services.notifications.rules import (
+    Notice,
     is_backdated,
     matter_concluded_by,
     notices_for,
@@ -24,6 +27,7 @@ from services.notifications.rules import (
     seat_notices,
 )
 from services.notifications.store import (
+    Store,
     get_variable,
     historical_events,
     mailed_events,
@@ -32,21 +36,10 @@ from services.notifications.store import (
 )
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.log.entries import timeline
-from thidua.client.feed import GapFiller, HistoryLostError
+from thidua.client.feed import FeedEvent, GapFiller, HistoryLostError
 from thidua.clock import to_ms
 from thidua.contracts import wire_names
 from thidua.contracts.units import LogRestored, RegulationIssuedV4, TextWithheld
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-
-    from sqlalchemy import Connection
-
-    from services.archive.event_source import EventSource
-    from services.notifications.rules import Notice
-    from services.notifications.store import Store
-    from thidua.client.feed import FeedEvent
 
 log = structlog.get_logger(__name__)
 

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from itertools import groupby
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from pydantic import BaseModel
 
 from services.notifications.rules import DESK, RECIPIENT, Kind, linked_action
 from services.notifications.smtp import single_line
 from thidua.text import display_date
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.reporting.queries.progress import PendingStep
+lazy from services.reporting.queries.progress import PendingStep
 
 MAX_ITEMS: Final = 15
 """The number of items listed under one heading; the rest are only counted."""

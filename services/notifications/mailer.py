@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from datetime import date, datetime, timedelta
 
 import structlog
 
@@ -12,19 +13,13 @@ from services.common.failing_items import FailingItems
 from services.notifications.cluster_roles import running_cycles
 from services.notifications.deadlines import is_digest_due, write_digests
 from services.notifications.news import ready_subjects, waiting_subjects, write_news
-from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.queries.registry.unit_queries import units_ended_by
 from thidua.clock import local_day
 from thidua.deciding.registry import Frame
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import date, datetime, timedelta
-
-    from services.archive.event_source import EventSource
-    from services.notifications.store import Store
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.archive.event_source import EventSource
+lazy from services.notifications.store import Store
 
 log = structlog.get_logger(__name__)
 

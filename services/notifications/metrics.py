@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from thidua_server.service.metrics import Figures
-
-if TYPE_CHECKING:
-    from services.notifications.report import DeliveryReport
+lazy from services.notifications.report import DeliveryReport
 
 
 class NotificationMetrics(Figures):

@@ -8,9 +8,11 @@ gets one mail about all of them. An import or a conference therefore causes one 
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime, timedelta
+from typing import Any, Final
 
-from sqlalchemy import delete, func, or_, select
+from sqlalchemy import Connection, delete, func, or_, select
 from sqlalchemy.dialects.sqlite import insert
 
 from services.notifications.cluster_roles import opening_day, subject_name
@@ -28,9 +30,9 @@ from services.notifications.rules import (
     linked_action,
 )
 from services.notifications.sentences import describe_event, with_own_figures
-from services.notifications.store import mailed_events, notices
+from services.notifications.store import Store, mailed_events, notices
 from services.notifications.vacancies import take_new_requests
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.log.timeline import TimelineEntry, timeline_entries_at_positions
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.year.cycles import find_cycle
@@ -39,16 +41,7 @@ from services.reporting.queries.registry.unit_queries import get_name_lookup
 from services.reporting.queries.year.audiences import list_audience
 from thidua.clock import local_day, parse_instant, to_ms
 from thidua.deciding.registry import heirs
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from datetime import date, datetime, timedelta
-
-    from sqlalchemy import Connection
-
-    from services.notifications.store import Store
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 QUIET_SECONDS: Final = 120
 MAX_WAIT_FACTOR: Final = 10

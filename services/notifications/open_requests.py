@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable
+from typing import Final
 
 from services.notifications.rules import linked_task
 from services.reporting.projections.log.entries import snapshot_day
@@ -13,12 +14,8 @@ from services.reporting.queries.scoring.score_queries import read_unit_scores
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.projections.log.timeline import TimelineEntry
 
 
 def can_be_met(read: ReadSnapshot, link: str, entry: TimelineEntry, owner: str) -> bool:

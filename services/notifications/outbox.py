@@ -10,13 +10,14 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import partial
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
+from typing import Any, Final, Literal, TypeAlias
+lazy from concurrent.futures import Future
 
 import structlog
-from sqlalchemy import and_, delete, false, func, select, update
+from sqlalchemy import Connection, Select, and_, delete, false, func, select, update
 from sqlalchemy.dialects.sqlite import insert
 
 from services.notifications.address_book import find_addresses
@@ -32,17 +33,9 @@ from services.notifications.smtp import (
     SmtpUnavailableError,
     UnconfirmedError,
 )
-from services.notifications.store import addresses, mails, set_variable
+from services.notifications.store import Store, addresses, mails, set_variable
 from services.reporting.engine.withholding import WITHHELD
 from thidua.clock import from_ms, to_ms
-
-if TYPE_CHECKING:
-    from concurrent.futures import Future
-    from datetime import datetime
-
-    from sqlalchemy import Connection, Select
-
-    from services.notifications.store import Store
 
 log = structlog.get_logger(__name__)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 from urllib.parse import parse_qs
 
 from fastapi import APIRouter, Query
@@ -13,12 +13,9 @@ from jinja2 import Environment, PackageLoader, StrictUndefined
 
 from services.notifications.address_book import erase_addresses, find_addresses, set_subscription
 from services.notifications.api import Body
-from services.notifications.outbox import UNSUBSCRIBE_PATH
+from services.notifications.outbox import UNSUBSCRIBE_PATH, Outbox
 from services.notifications.store import addresses
 from thidua.text import display_moment
-
-if TYPE_CHECKING:
-    from services.notifications.outbox import Outbox
 
 PREVIEW_PATH: Final = "/thu-bao/xem-thu"
 _templates: Final = Environment(

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sqlalchemy import func, select
 
@@ -11,12 +12,7 @@ from services.archive.event_source import position_of
 from services.notifications.endpoint_changes import RemovedEndpoint, removed_with_backlog
 from services.notifications.outbox import AWAITED, INTERRUPTED, SERVER_FAILURE, UNCONFIRMED
 from services.notifications.smtp import SenderRefusedError, SendingRefusedError
-from services.notifications.store import addresses, endpoints, mails
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.notifications.store import Store
+from services.notifications.store import Store, addresses, endpoints, mails
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
+from typing import Any, Final, Literal, TypeAlias
 
 from thidua.clock import local_day
-from thidua.contracts import CONTRACTS, wire_names
+from thidua.contracts import CONTRACTS, EventData, wire_names
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import pledges as p
@@ -18,12 +19,7 @@ from thidua.contracts import units as u
 from thidua.contracts.classes import UnitClassed
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.words.events import event_name
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.client.feed import FeedEvent
-    from thidua.contracts import EventData
+lazy from thidua.client.feed import FeedEvent
 
 Kind: TypeAlias = Literal["key", "recorded", "waiting", "result", "changed"]
 

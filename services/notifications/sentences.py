@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.conference.conferences import list_conferences
-from services.reporting.projections.log.timeline import recorded_facts
+from services.reporting.projections.log.timeline import TimelineEntry, recorded_facts
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.rulebook.rules import (
@@ -36,23 +37,17 @@ from services.reporting.queries.voting.conclusion import (
     describe_vote_threshold,
 )
 from thidua.clock import parse_instant
+from thidua.contracts import EventData, wire_names
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import scoring as s
 from thidua.contracts import secret_ballots as secret
 from thidua.contracts import units as u
-from thidua.contracts import wire_names
 from thidua.contracts.base import format_points
 from thidua.text import display_date, display_moment, display_number
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
-    from thidua.contracts import EventData
-    from thidua.words.terms import Terms
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.words.terms import Terms
 
 
 @dataclass(frozen=True, slots=True)

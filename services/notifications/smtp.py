@@ -7,23 +7,21 @@ import smtplib
 import ssl
 import threading
 import unicodedata
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future, wait
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from datetime import datetime
 from email.header import Header
 from email.mime.text import MIMEText
 from email.utils import format_datetime, formataddr
-from typing import TYPE_CHECKING, Final, NamedTuple, Self, override
+from typing import Final, NamedTuple, Self, override
 from urllib.parse import unquote, urlsplit
 
 from thidua.clock import LOCAL
 from thidua.errors import RetryError, ThiduaError
 from thidua.language import both, concat
 from thidua.network import failure_reason
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from datetime import datetime
 
 ADDRESS_PATTERN: Final = r"[A-Za-z0-9_%+'-]+(\.[A-Za-z0-9_%+'-]+)*@[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+"
 """The addresses that are accepted: a subset of RFC 5322 that needs no quoting in a header or a command."""

@@ -6,15 +6,20 @@ It is the only place where addresses are stored. Times are milliseconds since th
 
 from __future__ import annotations
 
-from contextlib import closing
-from typing import TYPE_CHECKING, Any, Final
+from contextlib import AbstractContextManager, closing
+from datetime import datetime
+from pathlib import Path
+from typing import Any, Final
 
 from sqlalchemy import (
     JSON,
     Boolean,
     Column,
+    Connection,
     Integer,
     MetaData,
+    Row,
+    Select,
     Table,
     Text,
     UniqueConstraint,
@@ -29,13 +34,6 @@ from services.reporting.engine.database import (
     sqlite_url,
     write_transaction,
 )
-
-if TYPE_CHECKING:
-    from contextlib import AbstractContextManager
-    from datetime import datetime
-    from pathlib import Path
-
-    from sqlalchemy import Connection, Row, Select
 
 FILE: Final = "notifications.sqlite3"
 

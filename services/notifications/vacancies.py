@@ -7,7 +7,11 @@ mailed too.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from datetime import date
+from typing import Final
+
+lazy from sqlalchemy import Connection
 
 from services.notifications.letters import HEADINGS, Item
 from services.notifications.rules import linked_action, task_link
@@ -23,15 +27,8 @@ from services.reporting.queries.voting.ballot_queries import ballot_summaries
 from thidua.contracts import ballots as b
 from thidua.contracts.subject import parse_subject
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import date
-
-    from sqlalchemy import Connection
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua_server.rules.seats import Seat
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua_server.rules.seats import Seat
 
 _ASKED: Final = "asked_seats"
 """The variable that holds the keys of the requests that were mailed and still stand, by cycle."""

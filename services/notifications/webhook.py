@@ -11,8 +11,10 @@ import base64
 import hmac
 import logging
 from contextlib import suppress
+from datetime import datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
+lazy import ssl
 
 import httpx
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, SecretStr, field_validator
@@ -20,10 +22,6 @@ from pydantic import AfterValidator, BaseModel, ConfigDict, Field, SecretStr, fi
 from thidua.errors import RetryError
 from thidua.language import both, concat
 from thidua.network import AsyncTransport, failure_reason
-
-if TYPE_CHECKING:
-    import ssl
-    from datetime import datetime
 
 TIMEOUT_SECONDS: Final = 15.0
 SECRET_PREFIX: Final = "whsec_"  # noqa: S105 - a prefix

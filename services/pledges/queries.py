@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from datetime import datetime
+from typing import TypeAlias
 
 from services.pledges.domain import JUDGE
 from services.pledges.domain.context import pledge_members
@@ -10,12 +11,8 @@ from services.pledges.domain.pledge.signing import check_pledge_in_force
 from services.pledges.domain.pledge.targets import cycle_with_targets
 from thidua.clock import local_day
 from thidua_server.rules.opaque_state import OpaqueState, unwrap
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from services.pledges.domain.state import Cycle
-    from thidua.contracts.pledges import PledgeDraftedV3, TargetV2
+lazy from services.pledges.domain.state import Cycle
+lazy from thidua.contracts.pledges import PledgeDraftedV3, TargetV2
 
 __all__ = [
     "JUDGE",

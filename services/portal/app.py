@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING
 
 import structlog
 from fastapi import FastAPI
@@ -20,10 +20,6 @@ from services.reporting.log_process import engine_from_settings, new_app
 from services.reporting.settings import ArchiveReaderSettings
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-
 
 log = structlog.get_logger(__name__)
 

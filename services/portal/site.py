@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import (
     Depends,
+    FastAPI,
     Request,
     Response,
 )
 from fastapi.responses import FileResponse, HTMLResponse
 from starlette.datastructures import MutableHeaders
+lazy from sqlalchemy import Engine
+lazy from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from services.archive.event_source import EventSource
 from services.common.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
@@ -74,13 +77,7 @@ from services.portal.papers.pages.filed_papers import FiledPapers
 from services.portal.staff_honours import routes as honours
 from services.reporting.settings import image_type
 from thidua.garbage_collection import collect_after_large_work
-
-if TYPE_CHECKING:
-    from fastapi import FastAPI
-    from sqlalchemy import Engine
-    from starlette.types import ASGIApp, Message, Receive, Scope, Send
-
-    from services.archive.store import SealedLog
+lazy from services.archive.store import SealedLog
 
 # The first matching route wins, so the order matters for the first feature and the last three.
 FEATURES: Final = (

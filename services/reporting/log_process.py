@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol, Self
+from typing import Protocol, Self
 
 import structlog
 from fastapi import FastAPI
 from faststream.redis import RedisBroker
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import open_engine
 from services.reporting.settings import ArchiveReaderSettings
@@ -26,16 +28,9 @@ from thidua_server.service.stream_reader import (
     wait_for_redis,
 )
 from thidua_server.service.tracing import FASTAPI, ConsumerSpans, Tracing, stop
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable, Sequence
-    from contextlib import AbstractAsyncContextManager
-
-    from sqlalchemy import Engine
-
-    from thidua_server.service.background import BackgroundTask
-    from thidua_server.service.in_order import OrderedReader
-    from thidua_server.service.metrics import Metrics
+lazy from thidua_server.service.background import BackgroundTask
+lazy from thidua_server.service.in_order import OrderedReader
+lazy from thidua_server.service.metrics import Metrics
 
 log = structlog.get_logger(__name__)
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections import Counter
 from operator import itemgetter
-from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projections.keys.keys import (
@@ -18,9 +18,6 @@ from services.reporting.projections.log.parked import parked
 from thidua.clock import parse_instant
 from thidua_server.service.key_label import key_label
 from thidua_server.service.metrics import Figures, Metrics
-
-if TYPE_CHECKING:
-    from sqlalchemy import Engine
 
 
 class ReadModelMetrics(Figures):

@@ -4,24 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from sqlalchemy.exc import OperationalError
+lazy from sqlalchemy import Engine
 
 from services.reporting.metrics import ProjectorMetrics
 from services.reporting.projector.live import Backlog, DatabaseUnavailableError, Projector
 from services.reporting.projector.trimmed_entries import project_trimmed_entries
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sqlalchemy import Engine
-
-    from thidua_server.redis_log.redis_log import RedisLog
-    from thidua_server.service.background import BackgroundTask
-    from thidua_server.service.in_order import OrderedReader
+lazy from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.service.background import BackgroundTask
+lazy from thidua_server.service.in_order import OrderedReader
 
 DATABASE_WAIT_SECONDS: Final = 60.0
 """The time for which a starting process waits for the database before it exits and is restarted."""

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import Reply
+lazy from thidua.client.door_client import Reply
 
 
 def describe_refusal(reply: Reply) -> str:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from datetime import datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import NamedTuple, TypeAlias
 
-from services.units.domain import JUDGE
+from services.units.domain import JUDGE, Cycle
 from services.units.domain.event_context import CycleContext, cycle_context
 from services.units.domain.keys.invitations import needs_confirmation
 from services.units.domain.offers import available_actions_in_scope
@@ -15,7 +17,7 @@ from services.units.domain.scoring.score_checks import verified_scores
 from services.units.domain.scoring.standings import rank, scoring_version
 from services.units.domain.year import is_registration_needed
 from thidua.contracts.subject import parse_subject
-from thidua.contracts.units import RankingRechecked
+from thidua.contracts.units import CrossCheckPlanned, RankingConsolidatedV3, RankingRechecked
 from thidua.deciding.offers import NOTHING, hypothetical_event
 from thidua.deciding.registry import Frame
 from thidua_server.rules.joining import joining_days
@@ -28,18 +30,11 @@ from thidua_server.rules.points import (
     points_of,
     sum_for_unit,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from services.units.domain import Cycle
-    from services.units.domain.scoring.adjustments import Adjustment
-    from thidua.contracts import Event
-    from thidua.contracts.classes import ClassesAdopted
-    from thidua.contracts.rulebook import CriterionV3
-    from thidua.contracts.units import CrossCheckPlanned, RankingConsolidatedV3
-    from thidua.deciding.state import Folded
+lazy from services.units.domain.scoring.adjustments import Adjustment
+lazy from thidua.contracts import Event
+lazy from thidua.contracts.classes import ClassesAdopted
+lazy from thidua.contracts.rulebook import CriterionV3
+lazy from thidua.deciding.state import Folded
 
 __all__ = [
     "JUDGE",

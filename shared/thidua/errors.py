@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from thidua.language import both, concat, english
-
-if TYPE_CHECKING:
-    from thidua.refusals import Code
+lazy from thidua.refusals import Code
 
 
 class ThiduaError(Exception):

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Awaitable, Iterator
+from typing import Any, Final
 
 from faststream.redis import RedisBroker, StreamSub
 from pydantic import ValidationError
@@ -14,10 +15,6 @@ from thidua.cancellation import cancel_until_done
 from thidua.client.feed import FeedEvent
 from thidua.client.publisher_client import pauses
 from thidua.log import Names
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Iterator
-
 
 _CONSUMER: Final = "main"
 _MOST_PENDING: Final = 1000

@@ -10,12 +10,10 @@ from __future__ import annotations
 
 import os
 import stat
+from collections.abc import Callable, Iterator
 from fnmatch import fnmatch
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
+from pathlib import Path
+from typing import Final
 
 _ABSENT: Final = (FileNotFoundError, NotADirectoryError)
 

@@ -7,10 +7,8 @@ import os
 import struct
 import zipfile
 import zlib
-from typing import TYPE_CHECKING, BinaryIO, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from collections.abc import Callable
+from typing import BinaryIO, Final
 
 EXTENSIONS: Final = {
     "pdf": ("pdf",),

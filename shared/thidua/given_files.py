@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import errno
-from typing import TYPE_CHECKING, BinaryIO, Final
+from pathlib import Path
+from typing import BinaryIO, Final
 
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SMALL_FILE: Final = 1_000_000
 """Ample for a key, a token, a certificate, a receipt or settings."""

@@ -11,17 +11,15 @@ from __future__ import annotations
 import json
 import os
 import zlib
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from thidua.errors import RetryError, StopError
 from thidua.language import both, concat
 from thidua.operating_system import locked, open_private, sync_folder
 from thidua.os_errors import os_reason
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 __all__ = [
     "Journal",

@@ -6,12 +6,10 @@ import errno
 import os
 import sys
 import time
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
+from pathlib import Path
+from typing import Any, Final
 
 _BINARY_FLAG: Final = getattr(os, "O_BINARY", 0)
 """The binary mode flag. Without it, Windows opens descriptors in text mode and writes each line feed as CRLF."""

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from thidua.operating_system import open_private
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def copy_owner(source: Path, target: Path) -> None:

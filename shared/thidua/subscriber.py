@@ -6,15 +6,17 @@ import asyncio
 import inspect
 import logging
 import threading
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from contextlib import ExitStack
 from contextvars import copy_context
 from functools import partial
 from pathlib import Path
 from queue import SimpleQueue
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from faststream.redis import RedisBroker
+lazy from faststream import FastStream
 
 from thidua.cancellation import cancel_until_done
 from thidua.client.client_proof import ClientProof
@@ -25,11 +27,6 @@ from thidua.errors import StopError
 from thidua.event_stream import EventStream
 from thidua.language import both
 from thidua.threads import settle, wait_for_thread
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from faststream import FastStream
 
 __all__ = ["GroupLostError", "subscribe"]
 

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from datetime import date, datetime
+from decimal import Decimal
+from typing import Any, Final, TypeAlias
 
 from thidua.clock import LOCAL
-
-if TYPE_CHECKING:
-    from datetime import date, datetime
-    from decimal import Decimal
 
 # The Vietnamese dictionary alphabet, with f, j, w and z in their Latin positions.
 _ALPHABET: Final = "aăâbcdđeêfghijklmnoôơpqrstuưvwxyz"

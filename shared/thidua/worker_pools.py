@@ -5,16 +5,14 @@ from __future__ import annotations
 import math
 import os
 import sys
+from collections.abc import Iterator
 from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.errors import RetryError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 MOST_WINDOWS_WORKERS: Final = 61
 """``ProcessPoolExecutor`` refuses more on Windows."""

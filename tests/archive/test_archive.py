@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import errno
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -27,11 +27,7 @@ from thidua.tlog.faults import ArchiveCutError
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.tiles import bundle_path, kept_path
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.reporting.entries import Entries
+lazy from tests.reporting.entries import Entries
 
 
 @dataclass

@@ -6,10 +6,13 @@ import asyncio
 import gc
 import json
 import warnings
+from collections.abc import AsyncIterator, Callable
+from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
+lazy from sqlalchemy import Engine
 
 from services.archive import sealing as sealing_module
 from services.archive.gatekeeper import WriteGateController
@@ -26,14 +29,7 @@ from thidua.log.names import Names
 from thidua.signing import parse_jws
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_broker, new_client, wait_for_redis
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable
-    from pathlib import Path
-
-    from sqlalchemy import Engine
-
-    from tests.reporting.entries import Entries
+lazy from tests.reporting.entries import Entries
 
 
 @pytest.fixture

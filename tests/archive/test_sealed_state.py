@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, override
+from collections.abc import Callable
+from pathlib import Path
+from typing import override
 
 import pytest
 
@@ -13,13 +15,8 @@ from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.log.entry import read_entry
 from thidua.tlog.tiles import kept_path
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from thidua.deciding.log_index import Opened
-    from thidua.log import Entry
+lazy from thidua.deciding.log_index import Opened
+lazy from thidua.log import Entry
 
 ALL = 400
 SEALED = 300

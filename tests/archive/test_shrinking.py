@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 import shutil
 import tarfile
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -34,12 +36,7 @@ from thidua.tlog.tiles import (
     kept_path,
     tile_path,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from services.archive.store import Archive
+lazy from services.archive.store import Archive
 
 BEGINS = 1_577_836_800_000
 HOUR = 3_600_000

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from pydantic import SecretStr
@@ -13,9 +13,6 @@ from thidua.errors import SettingsError
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import Policy, write_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 ORIGIN = "thidua.test/p0"
 KEY = SigningKey.generate(Algorithm.EDDSA)

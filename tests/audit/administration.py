@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import timedelta
-from typing import TYPE_CHECKING, Any, NamedTuple
+from datetime import datetime, timedelta
+from typing import Any, NamedTuple
+lazy from random import Random
 
 from services.tools.demo.rehearsal import NotJudgedError
-from tests.audit.dishonest import FUTURE_TYPE, ORIGIN, Sent, payload
+from tests.audit.dishonest import FUTURE_TYPE, ORIGIN, Operator, Sent, payload
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
 from thidua.contracts import SERVICES
@@ -18,13 +20,6 @@ from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.rule_versions import SERVICE_KEYS_IRREVOCABLE_SINCE
 from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey, possession_proof
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-    from random import Random
-
-    from tests.audit.dishonest import Operator
 
 AUTHORITY = "BVHTTDL"
 BYSTANDER = "HGI"

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import json
 import subprocess
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from tests.audit.copies import Copy
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from tests.audit.dishonest import Operator
+lazy from tests.audit.dishonest import Operator
 
 EXIT_CODES = {"holds": 0, "nothing": 0, "not-checked": 9, "fails": 4}
 NEEDING_RULES = {"arrival-conflict", "event-wrongly-refused"}

@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.installing.new_log import plan_new_log
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
-from thidua.client.door_client import Publisher
+from thidua.client.door_client import Publisher, Reply
 from thidua.clock import to_ms
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.client.door_client import Reply
 
 ORIGIN = "log.test/clock"
 START = datetime(2026, 12, 1, 2, tzinfo=UTC)

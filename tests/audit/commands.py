@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import typer
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.tools.auditing import commands
 from tests.audit.copies import Copy
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from click.testing import Result
 
 RUN = CliRunner()
 APP = typer.Typer()

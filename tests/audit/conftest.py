@@ -1,7 +1,8 @@
 from __future__ import annotations
 
 import shutil
-from typing import TYPE_CHECKING
+from collections.abc import Callable
+from pathlib import Path
 
 import pytest
 
@@ -17,12 +18,7 @@ from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.demo.sandbox import Sandbox
 
 
 @pytest.fixture(scope="session")

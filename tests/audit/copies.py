@@ -3,27 +3,21 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.reporting.projector.fingerprint import projection_versions
 from services.reporting.projector.temporary_rebuilds import temporary_rebuild
 from services.tools.demo.sandbox import JUDGES
 from thidua.atomic_files import write_whole
-from thidua.audit.verifying import Task, verify
+from thidua.audit.verifying import Task, Verified, verify
 from thidua.tlog.kept_notes import KeptNotes
-from thidua.tlog.notes import read_checkpoint, unsigned
+from thidua.tlog.notes import NoteSigner, read_checkpoint, unsigned
 from thidua.tlog.prints import FOLDER, PublishedPrints, read_prints
 from thidua.tlog.tiles import CHECKPOINT, KEPT, TileFolder, kept_path
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from thidua.audit.verifying import Verified
-    from thidua.tlog.notes import NoteSigner
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 
 @dataclass(frozen=True)

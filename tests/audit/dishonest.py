@@ -5,9 +5,11 @@ from __future__ import annotations
 import dataclasses
 import json
 from base64 import urlsafe_b64decode
+from collections.abc import Sequence
 from datetime import datetime
 from functools import cache
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from pathlib import Path
+from typing import Any, NamedTuple, override
 
 from services.archive.store import Archive
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
@@ -18,7 +20,7 @@ from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from tests.support.paths import SEED
 from thidua.audit.authentic import Authenticity
 from thidua.audit.review import PublisherEvidence
-from thidua.audit.verifying import Task, verify
+from thidua.audit.verifying import Task, Verified, verify
 from thidua.client.door_client import Publisher
 from thidua.client.receipt_files import KeptReceipts, sign_arrivals
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
@@ -27,19 +29,12 @@ from thidua.contracts import SERVICES
 from thidua.contracts.envelope import Seen
 from thidua.contracts.units import JudgeActivatedV2
 from thidua.deciding.judge_versions import NEWEST
-from thidua.log.entry import read_entry, write_recorded, write_refused, write_schema_refusal
+from thidua.log.entry import Entry, read_entry, write_recorded, write_refused, write_schema_refusal
 from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from thidua.audit.verifying import Verified
-    from thidua.log.entry import Entry
 
 ORIGIN = "so.example.vn/p0"
 CYCLE = "BVHTTDL/BGPB/2020"

@@ -9,7 +9,8 @@ import os
 import re
 import shutil
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Final, NamedTuple
+from pathlib import Path
+from typing import Final, NamedTuple
 
 from thidua.atomic_files import write_whole
 from thidua.deciding.judge_versions import NEWEST
@@ -18,11 +19,7 @@ from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import NoteSigner, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, KEPT, bundle_path, tile_path, write_bundle
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 FAILS: Final = 4
 NOT_CHECKED: Final = 9

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
@@ -12,12 +13,7 @@ from thidua.audit.authentic import Authenticity
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.deciding.genesis import Founding
-
+lazy from thidua.deciding.genesis import Founding
 
 AT_ONCE: Final = 50
 """The number of entries sealed per batch; small enough to produce earlier checkpoints too."""

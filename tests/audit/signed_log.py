@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.tools.installing.new_log import plan_new_log
 from thidua.client.door_client import Publisher
 from thidua.contracts.units import LogRestored
-from thidua.deciding.genesis import first_entries
+from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
 from thidua.log import write_recorded
 from thidua.signing import SigningKey
 from thidua.tlog.notes import NoteSigner
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from thidua.deciding.genesis import Founding
 
 ORIGIN: Final = "sandbox/signed/p0"
 BEGINS: Final = 1_577_836_800_000

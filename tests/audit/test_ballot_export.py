@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from typer.testing import CliRunner
@@ -22,9 +22,6 @@ from thidua.tlog.tiles import CHECKPOINT
 from thidua.tlog.writing import TileWriter
 from thidua.voting.exporting import Archives
 from thidua.voting.verifying import verify_archive
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.slow
 

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import redis
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.archive.store import ALARMS, Archive, SealedLog
 from services.common.installation.home_folder import RECORD
@@ -19,12 +21,6 @@ from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError
 from thidua.journal import Journal
 from thidua.log import Names
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from click.testing import Result
 
 RUN = CliRunner()
 LOG = Names().log

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -13,9 +13,6 @@ from tests.audit.clock_ahead import ORIGIN, START, WRONG, ClockAhead, put_right
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import Rejudging
 from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 HOUR = timedelta(hours=1)
 

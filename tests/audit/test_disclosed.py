@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from typer.testing import CliRunner
@@ -15,12 +15,8 @@ from thidua.contracts import EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.audit.copies import Copy
-    from thidua.audit.findings import Findings
+lazy from tests.audit.copies import Copy
+lazy from thidua.audit.findings import Findings
 
 MINISTRY = f"/authorities/{AUTHORITY}"
 

@@ -3,21 +3,16 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import typer
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.tools.auditing import commands
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from click.testing import Result
-
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 APP = typer.Typer()
 APP.command()(commands.duties)

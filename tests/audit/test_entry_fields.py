@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 import pytest
 
@@ -13,12 +14,7 @@ from tests.support.played import played
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.deciding.judge_versions import NEWEST
-from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.log.entry import Entry
+from thidua.log.entry import Entry, read_entry
 
 Members = dict[str, Any]
 

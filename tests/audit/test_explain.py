@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import pytest
 from typer.testing import CliRunner
@@ -17,7 +19,7 @@ from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.support.paths import THREE
 from tests.support.played import played
-from thidua.audit.verified_archive import hold
+from thidua.audit.verified_archive import HeldFolder, hold
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -27,13 +29,7 @@ from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.merkle import included, leaf_hash
 from thidua.tlog.tiles import CHECKPOINT
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from services.tools.auditing.chain import Explanation
-    from thidua.audit.verified_archive import HeldFolder
+lazy from services.tools.auditing.chain import Explanation
 
 CYCLE = "BVHTTDL/BGPB/2020"
 NEXT = "BVHTTDL/BGPB/2021"

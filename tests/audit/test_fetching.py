@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, override
+from pathlib import Path
+from typing import override
 
 import httpx
 import pytest
@@ -22,9 +23,6 @@ from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, WIDTH
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.slow
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from typer.testing import CliRunner
 
@@ -15,9 +16,6 @@ from tests.audit.sealed import sealed
 from tests.system.activation import SCENARIO, activated_at
 from thidua.cli.app import app
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_verify_says_how_many_entries_each_judge_version_judged(tmp_path: Path) -> None:

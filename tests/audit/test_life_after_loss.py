@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 import shutil
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -29,11 +30,7 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import from_ms
 from thidua.contracts.units import LogRestored
 from thidua.log import Names
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 pytestmark = pytest.mark.system
 

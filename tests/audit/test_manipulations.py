@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -14,9 +13,7 @@ from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT
-
-if TYPE_CHECKING:
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 
 @pytest.mark.parametrize("one", MANIPULATIONS, ids=lambda one: one.name)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import resource
 from hashlib import sha256
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 import pytest
@@ -21,9 +21,6 @@ from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
 from tests.support.empty_read_models import start_projector
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 CYCLE = "BVHTTDL/BGPB/2020"
 BALLOT = (CYCLE, "phieu-1")

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -21,9 +22,6 @@ from thidua.client.receipts import tracker_in
 from thidua.log import Entry, read_entry
 from thidua.signing import payload_of, sign
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def respelled(payload: bytes) -> bytes:

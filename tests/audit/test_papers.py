@@ -7,7 +7,8 @@ import json
 import re
 from contextlib import suppress
 from decimal import Decimal, InvalidOperation
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import httpx
 import openpyxl
@@ -20,11 +21,7 @@ from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.portal.support.word_files import read_word
 from tests.support.empty_read_models import start_projector
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 CYCLE = "BVHTTDL/BGPB/2020"
 PAPERS = f"/nam/{CYCLE}/van-ban"

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import pytest
 
 from services.reporting.projector.fingerprint import projection_versions
@@ -11,9 +9,7 @@ from thidua.audit.checks import Verdict
 from thidua.audit.verdict import verdict_paragraphs
 from thidua.tlog import prints
 from thidua.tlog.prints import releases
-
-if TYPE_CHECKING:
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 OTHER = "1-0123456789abcdef"
 """A version of the ranking that an earlier release has in these tests."""

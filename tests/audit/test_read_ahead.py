@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from tests.audit.signed_log import BEGINS, ORIGIN, signed_log
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.log import write_recorded
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.parametrize("later", [b"no entry", write_recorded(BEGINS, "units/2", b"e30.e30.AA")])

@@ -5,9 +5,11 @@ from __future__ import annotations
 import asyncio
 import re
 import shutil
+from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -18,12 +20,7 @@ from thidua.errors import LogCorruptError
 from thidua.log import Names
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable
-    from pathlib import Path
-
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 LOG = Names().log
 SEALED = 100

@@ -8,10 +8,12 @@ import hashlib
 import json
 from dataclasses import replace
 from io import BytesIO, StringIO
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import openpyxl
 import pytest
+lazy from click.testing import Result
 
 from services.reporting.engine.columns import METADATA
 from services.reporting.projections import ALL
@@ -33,11 +35,6 @@ from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, bundle_path
 from thidua.words.codes import in_both
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from click.testing import Result
 
 
 def told(result: Result) -> dict[str, Any]:

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import json
 import shutil
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 import redis
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.caretaker.backups.verified_log import NotRestoredError, verify_for_restore
 from services.common.installation.home_folder import RECORD
@@ -20,14 +23,7 @@ from tests.audit.restoring import NOW, N, kept, restored, run
 from thidua.audit.rejudging import Rejudging
 from thidua.log import read_entry
 from thidua.tlog.tiles import CHECKPOINT, bundle_path
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from click.testing import Result
-
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 RUN = CliRunner()
 REASON = "Mất ổ đĩa máy chủ"

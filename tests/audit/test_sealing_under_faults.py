@@ -10,7 +10,6 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 import redis
@@ -26,9 +25,7 @@ from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, KEPT, check_levels
-
-if TYPE_CHECKING:
-    from thidua_server.service.embedded_redis import RedisServer
+lazy from thidua_server.service.embedded_redis import RedisServer
 
 KILLS = int(os.environ.get("THIDUA_KILLS", "6"))
 """``make test-long`` asks for more."""

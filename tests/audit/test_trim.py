@@ -5,8 +5,10 @@ from __future__ import annotations
 import asyncio
 import json
 import shutil
+from collections.abc import Callable, Coroutine
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -15,6 +17,7 @@ from starlette.applications import Starlette
 from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.archive.auto_trim import RETRY_SECONDS, AutoTrimmer
 from services.archive.history_check import check_read_model_history
@@ -32,7 +35,7 @@ from tests.support.empty_read_models import start_projector
 from thidua.audit.authentic import Authenticity
 from thidua.deciding.batch import Signer
 from thidua.errors import LogTrimmedError
-from thidua.log import Names
+from thidua.log import Entry, Names
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import Group, Policy, read_policy, write_policy
@@ -41,16 +44,7 @@ from thidua_server.redis_log.entry_index import EntryIndex
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.loop import DecisionLoop
 from thidua_server.service.stream_reader import new_client
-from thidua_server.service.whole_log import SealedFolder, SealedSite, WholeLog
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine
-    from pathlib import Path
-
-    from click.testing import Result
-
-    from thidua.log import Entry
-    from thidua_server.service.whole_log import Sealed
+from thidua_server.service.whole_log import Sealed, SealedFolder, SealedSite, WholeLog
 
 RUN = CliRunner()
 LOG = Names().log

@@ -6,7 +6,7 @@ import json
 import re
 from dataclasses import replace
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from typer.testing import CliRunner
@@ -25,12 +25,8 @@ from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner, read_checkpoint
 from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, bundle_path, kept_path, tile_path
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.audit.copies import Copy
-    from thidua.audit.verifying import Verified
+lazy from tests.audit.copies import Copy
+lazy from thidua.audit.verifying import Verified
 
 RUN = CliRunner()
 

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import threading
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, override
+from pathlib import Path
+from typing import override
+lazy from http.server import ThreadingHTTPServer
 
 import httpx
 import pytest
@@ -15,18 +18,11 @@ from tests.reporting.archives import ORIGIN, archive_in, signer
 from tests.reporting.year import year_2020
 from thidua.cli.witness import witness_server
 from thidua.signing import Algorithm, SigningKey
-from thidua.tlog.notes import COSIGNATURE, NoteSigner, unsigned
+from thidua.tlog.notes import COSIGNATURE, Checkpoint, NoteSigner, unsigned
 from thidua.tlog.policy import Group, Policy
 from thidua.tlog.tiles import TileFolder
 from thidua.tlog.witness import Witness, read_request, write_request
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from http.server import ThreadingHTTPServer
-    from pathlib import Path
-
-    from thidua.tlog.notes import Checkpoint
 
 NOW = 1_767_574_800
 YEAR = year_2020().raw

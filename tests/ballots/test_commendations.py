@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import pytest
 
@@ -24,9 +24,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 LATER: Final = "2020-08-19 09:00"
 

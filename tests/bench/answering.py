@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable, Iterator
 from contextlib import closing
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from pathlib import Path
 from secrets import randbelow
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import sandbox
@@ -19,14 +21,9 @@ from tests.support.paths import SEED
 from thidua.client.door_client import DoorClient
 from thidua.contracts import ballots as b
 from thidua.voting.election import read_election
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from services.tools.demo.player import ScenarioPlayer
-    from tests.bench.figures import Report
-    from thidua.contracts import EventData
+lazy from services.tools.demo.player import ScenarioPlayer
+lazy from tests.bench.figures import Report
+lazy from thidua.contracts import EventData
 
 CYCLE: Final = "BVHTTDL/BGPB/2020"
 MORNING: Final = datetime.fromisoformat("2020-11-21T08:50:00+07:00")

@@ -10,8 +10,10 @@ from __future__ import annotations
 import os
 import sys
 import time
+from collections.abc import Sequence
 from itertools import cycle, islice
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import psutil
 import pytest
@@ -27,12 +29,7 @@ from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner, unsigned
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, kept_path
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 ALONE: Final = 10 * WIDTH
 """The number of final entries that are really sealed one by one; the files of earlier ones are generated directly."""

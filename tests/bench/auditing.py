@@ -7,8 +7,9 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import pymerkle
 
@@ -23,9 +24,6 @@ from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.prints import PublishedPrints
 from thidua.tlog.tiles import CHECKPOINT, kept_path
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 PROCESSES: Final = 2
 SEALED_AT_ONCE: Final = 1_000

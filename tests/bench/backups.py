@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Final, NamedTuple
+from pathlib import Path
+from typing import Final, NamedTuple
 
 import pytest
 
@@ -12,11 +13,7 @@ from tests.bench.hall_backups import measure_hall_with_backup, waiting_halls
 from tests.bench.province_backups import measure_province
 from tests.support import waiting
 from tests.support.s3_server import S3Server
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 
 class Sizes(NamedTuple):

@@ -5,25 +5,20 @@ from __future__ import annotations
 import sqlite3
 import sys
 import time
+from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, closing
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import psutil
 
 from services.portal.features.workspace.routes import TABS
-from services.tools.running.runtime.processes import ALL
-from tests.bench.long_logs import long_logs
+from services.tools.running.runtime.processes import ALL, System
+from tests.bench.long_logs import LongLog, long_logs
 from tests.bench.measures import cpu_seconds
 from tests.bench.years import DESK, first_byte
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from services.tools.running.runtime.processes import System
-    from tests.bench.figures import Report
-    from tests.bench.long_logs import LongLog
+lazy from tests.bench.figures import Report
 
 MOST_PAGE_RATIO: Final = 1.5
 MOST_RESTART_RATIO: Final = 2

@@ -11,33 +11,28 @@ import shutil
 import sqlite3
 import sys
 import time
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from functools import partial
+from pathlib import Path
 from statistics import median, quantiles
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import psutil
 
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import SealedLog
 from services.tools.running.runtime.processes import DECIDING, System
-from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline
+from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, PreparedLog
 from tests.bench.door import by_publisher, publish, requests
-from tests.bench.load import OCTOBER, ORIGIN
+from tests.bench.load import OCTOBER, ORIGIN, Signed
 from tests.bench.measures import DEADLINE, cpu_seconds
 from tests.support.s3_server import S3Server
 from thidua.client.publisher_client import BATCH
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from pathlib import Path
-
-    from tests.bench.baseline import PreparedLog
-    from tests.bench.figures import Report
-    from tests.bench.load import Signed
+lazy from tests.bench.figures import Report
 
 PROCESSES: Final = ("door", *DECIDING, "projector", "archive")
 STORE: Final = "SeaweedFS"

@@ -11,12 +11,14 @@ import re
 import sys
 import time
 from collections import Counter
+from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import dataclass, field
 from datetime import datetime
 from http import HTTPStatus
+from pathlib import Path
 from statistics import quantiles
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 from uuid import uuid4
 
 import httpx
@@ -26,7 +28,7 @@ from services.portal.core.desk.request_context import ROOT
 from services.tools.demo.player import KEY_REGISTERED
 from services.tools.running.runtime.processes import APART
 from tests.bench.load import OCTOBER, ORIGIN
-from tests.bench.measures import bench, cpu_seconds
+from tests.bench.measures import Bench, bench, cpu_seconds
 from tests.support.clock import unix_time
 from tests.tools.demo.many_units import year_of
 from thidua.client.door_client import JOSE, DoorClient, Publisher
@@ -35,13 +37,7 @@ from thidua.clock import to_ms
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.signing import Algorithm, SigningKey, possession_proof
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from tests.bench.figures import Report
-    from tests.bench.measures import Bench
+lazy from tests.bench.figures import Report
 
 EACH: Final = 2
 """The number of users per unit, each with a key."""

@@ -7,6 +7,7 @@ import gc
 import json
 import multiprocessing
 import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from datetime import datetime
@@ -15,8 +16,9 @@ from http import HTTPStatus
 from http.client import HTTPConnection
 from itertools import groupby, islice
 from operator import attrgetter
+from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from urllib.parse import urlsplit
 
 import psutil
@@ -27,8 +29,8 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import load_der_public_key
 
 from services.door.door import Door
-from tests.bench.load import OCTOBER, ORIGIN
-from tests.bench.measures import bench, cpu_seconds
+from tests.bench.load import OCTOBER, ORIGIN, Signed
+from tests.bench.measures import Bench, bench, cpu_seconds
 from thidua.client.door_client import DoorClient
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient
@@ -37,15 +39,8 @@ from thidua.signing.base64url import decode_base64url
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-    from pathlib import Path
-
-    from services.tools.running.runtime.processes import System
-    from tests.bench.figures import Report
-    from tests.bench.load import Signed
-    from tests.bench.measures import Bench
+lazy from services.tools.running.runtime.processes import System
+lazy from tests.bench.figures import Report
 
 NAMES: Final = {Algorithm.ES256: "ES256", Algorithm.EDDSA: "Ed25519"}
 BATCH: Final = 100

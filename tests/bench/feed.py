@@ -10,25 +10,21 @@ import time
 from bisect import bisect_left
 from contextlib import ExitStack
 from itertools import islice
+from pathlib import Path
 from statistics import quantiles
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import psutil
 
 from services.archive.event_streams import BODY_FIELD
 from services.archive.store import SealedLog
 from tests.bench.load import admit
-from tests.bench.measures import DEADLINE, bench, cpu_seconds
+from tests.bench.measures import DEADLINE, Bench, bench, cpu_seconds
 from thidua.tlog.tiles import CHECKPOINT
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.bench.figures import Report
-    from tests.bench.measures import Bench
+lazy from tests.bench.figures import Report
 
 CONNECTIONS: Final = 200
 RATE: Final = 5

@@ -11,9 +11,10 @@ from contextlib import AsyncExitStack, contextmanager, nullcontext
 from datetime import timedelta
 from functools import partial
 from itertools import takewhile
+from pathlib import Path
 from statistics import median
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import httpx
 
@@ -32,12 +33,8 @@ from tests.tools.demo.many_units import year_of
 from thidua.client.door_client import Publisher
 from thidua.contracts import ballots as b
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.tools.demo.format import Line
-    from tests.bench.figures import Report
+lazy from services.tools.demo.format import Line
+lazy from tests.bench.figures import Report
 
 VOTING_SECONDS: Final = 10
 SERVE_OPTIONS: Final = ("--access", "members")

@@ -6,29 +6,24 @@ import os
 import shutil
 import sys
 import time
+from collections.abc import AsyncIterator, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager
 from functools import partial
+from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.caretaker.app import BACKUP_POLL_SECONDS
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.schedule.backup_state import WORK_FOLDER
 from tests.bench.baseline import LAST_RELEASE, Baseline, start_interpreter
-from tests.bench.caretakers import is_archive_checked, serving_with_backup
-from tests.bench.hall import SERVE_OPTIONS, hold_roll_call, prepare_hall, wait_for_moment
+from tests.bench.caretakers import Installation, is_archive_checked, serving_with_backup
+from tests.bench.hall import SERVE_OPTIONS, Hall, hold_roll_call, prepare_hall, wait_for_moment
 from tests.bench.hall_phones import TIMERS
 from tests.bench.serving import let_run, serving, site_url
 from tests.bench.stored_evidence import store_evidence, wait_until_recorded
 from tests.support.waiting import until, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterator
-    from pathlib import Path
-
-    from tests.bench.caretakers import Installation
-    from tests.bench.figures import Report
-    from tests.bench.hall import Hall
+lazy from tests.bench.figures import Report
 
 MOST_DELAY: Final = 1.5
 

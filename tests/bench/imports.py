@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 import os
 import time
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import httpx
 import psutil
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import Page, expect, sync_playwright
 
 from tests.bench.measures import cpu_seconds
 from tests.portal.screenshots import open_page
@@ -18,13 +19,7 @@ from tests.portal.support.table_files import DOWN, xlsx
 from tests.support.waiting import wait_until
 from tests.tools.running.serve.running import AUTHORITY, IDENTITY, Served
 from thidua.signing import SigningKey
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 UNITS_PER_CLUSTER: Final = 10
 TARGET_SECONDS: Final = 120

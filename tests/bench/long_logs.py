@@ -5,27 +5,23 @@ from __future__ import annotations
 import json
 import shutil
 import sys
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import redis
 
 from services.tools.running.runtime.processes import System
 from tests.bench.door import post, publish, requests
 from tests.bench.load import OCTOBER, ORIGIN
-from tests.bench.measures import bench, settled
+from tests.bench.measures import Bench, bench, settled
 from tests.bench.years import PATIENCE, backed_up, on_disk, trimmed
 from tests.support.waiting import wait_until
 from thidua.clock import from_ms
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from tests.bench.measures import Bench
 
 FIRST_YEAR: Final = 2020
 _SPARE_FILE: Final = "spare-events.json"

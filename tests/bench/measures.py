@@ -6,12 +6,12 @@ import asyncio
 import sqlite3
 import time
 from bisect import bisect_left
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from itertools import islice
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import psutil
 import redis
@@ -27,11 +27,7 @@ from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import RedisServer
 from thidua_server.service.loop import BATCH, DecisionLoop
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.tools.demo.format import Scenario
+lazy from services.tools.demo.format import Scenario
 
 DEADLINE: Final = 120.0
 LATENCY_RATE: Final = 200

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from services.ballots.domain import JUDGE
 from services.tools.demo.player import ScenarioPlayer
@@ -14,11 +15,7 @@ from thidua.contracts.ballots import VoteCast
 from thidua.deciding.batch import BatchDecider, InboxItem, Signer, read_item
 from thidua.deciding.log_index import ServiceState, recorded_event
 from thidua.log import read_entry
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 UNITS: Final = (7, 64)
 

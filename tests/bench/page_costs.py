@@ -11,9 +11,11 @@ import re
 import sys
 import time
 from collections import deque
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 from urllib.parse import urljoin
 
 import httpx
@@ -27,12 +29,7 @@ from services.portal.site import add_site
 from tests.bench.province import AUTHORITY, build_province, unit_code
 from tests.bench.signatures import sample_signatures, verification_us
 from thidua.garbage_collection import collect_seldom
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 MOST_MS: Final = 100
 REFERENCE_SIGNATURE_US: Final = 135

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
 from importlib import import_module
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import psutil
 
@@ -17,9 +18,6 @@ from tests.bench.figures import Report
 from tests.shared.excel.formatted_forms import wrong_score
 from tests.support.large_files import large_forms, large_tables
 from thidua.excel.faults import WorkbookError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 COMPOSE_LIMIT_MIB: Final = 512
 

@@ -10,8 +10,9 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol, override
+from typing import Any, Final, NamedTuple, Protocol, override
 from uuid import UUID
 
 import psycopg
@@ -24,12 +25,7 @@ from psycopg.sql import SQL
 
 from tests.support.servers import ServerMissingError
 from thidua.contracts.envelope import read_envelope
-from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.signing import VerifyingKey
+from thidua.signing import VerifyingKey, parse_jws
 
 MESSAGE_DB: Final = Path(sys.prefix) / "message-db" / "package" / "database"
 """The files installed by ``make message-db``."""

@@ -10,34 +10,36 @@ import multiprocessing
 import sqlite3
 import sys
 import time
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import partial
+from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import psutil
 import psycopg
 from sqlalchemy import make_url
 
 from tests.bench.door import by_publisher, post, requests
-from tests.bench.measures import bench, cpu_seconds
-from tests.bench.peer_stores import Eventsourcing, Intake, MessageDb, SentInPostgres, SentInSQLite
+from tests.bench.measures import Bench, bench, cpu_seconds
+from tests.bench.peer_stores import (
+    Eventsourcing,
+    Intake,
+    MessageDb,
+    SentInPostgres,
+    SentInSQLite,
+    Store,
+)
 from tests.bench.signatures import verification_us
 from tests.support.servers import own_postgres
 from tests.tools.demo.many_units import year_of
 from thidua.contracts.envelope import read_envelope
 from thidua.garbage_collection import collect_seldom
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
-    from tests.bench.figures import Report
-    from tests.bench.load import Signed
-    from tests.bench.measures import Bench
-    from tests.bench.peer_stores import Store
+lazy from tests.bench.figures import Report
+lazy from tests.bench.load import Signed
 
 OURS: Final = ("door", "units", "projector")
 """The processes that do the same work as the peers; the archive, pages and other judges have no equivalent there."""

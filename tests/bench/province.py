@@ -4,15 +4,20 @@ from __future__ import annotations
 
 import json
 import shutil
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final, override
+from datetime import datetime
+from pathlib import Path
+from typing import Any, Final, override
+
+lazy from sqlalchemy import Engine
 
 from services.archive.store import SealedLog
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projector.fingerprint import is_built_by_this_release
 from services.reporting.projector.live import Projector
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, Scenario, read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.demo.sandbox import plan_sandbox_log
@@ -22,17 +27,8 @@ from thidua.contracts.envelope import read_envelope
 from thidua.contracts.recording import RecordingGranted
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-    from pathlib import Path
-
-    from sqlalchemy import Engine
-
-    from services.tools.demo.format import Line, Scenario
-    from thidua.client.door_client import Reply
-    from thidua.deciding.genesis import Founding
+lazy from thidua.client.door_client import Reply
+lazy from thidua.deciding.genesis import Founding
 
 AUTHORITY: Final = "PGD-MAU"
 UNITS: Final = 10

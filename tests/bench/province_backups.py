@@ -8,9 +8,11 @@ import statistics
 import subprocess
 import sys
 import time
+from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager
-from datetime import timedelta
-from typing import TYPE_CHECKING, Final, NamedTuple
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Final, NamedTuple
 
 from services.archive.store import Archive
 from services.caretaker.backups.bucket_copy import BackupBucket
@@ -22,7 +24,7 @@ from services.caretaker.backups.schedule.extra_rules import last_duration
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.tools.installing.new_log import write_genesis_record
 from services.tools.running.serve.data_folder import DataFolder
-from tests.bench.caretakers import run_as_operator, serving_with_backup
+from tests.bench.caretakers import Installation, run_as_operator, serving_with_backup
 from tests.bench.province import AUTHORITY, UNITS, play_province, province_scenario, unit_code
 from tests.bench.serving import let_run, site_url, tree_cpu_seconds
 from tests.bench.stored_evidence import store_evidence
@@ -34,15 +36,8 @@ from thidua.deciding.genesis import first_entries
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 from thidua_server.service.bucket import BucketAddress
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.tools.demo.format import Scenario
-    from tests.bench.caretakers import Installation
-    from tests.bench.figures import Report
+lazy from services.tools.demo.format import Scenario
+lazy from tests.bench.figures import Report
 
 EVENT_SECONDS: Final = 60
 MOST_LAG_SECONDS: Final = 300

@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Final, override
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
+from typing import Final, override
 
 from services.archive.store import Archive
 from tests.bench.load import ORIGIN
 from thidua.audit.authentic import Authenticity
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from pathlib import Path
-
-    from thidua.deciding.log_index import Opened
-    from thidua.log import Entry
+lazy from thidua.deciding.log_index import Opened
 
 BATCH: Final = 1000
 

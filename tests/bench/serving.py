@@ -7,21 +7,18 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import psutil
 
 from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
 from tests.bench.starting import THIDUA
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 SETTLE_SECONDS: Final = 5
 _PLAY: Final = """

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import httpx
 import psutil
@@ -15,11 +16,7 @@ from tests.support.clock import unix_time
 from tests.support.large_files import large_pdfs
 from thidua.client.evidence import DownloadStatement, say
 from thidua.client.uploads import EvidenceClient
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 _UNIT: Final = "LCA"
 

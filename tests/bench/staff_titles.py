@@ -5,8 +5,9 @@ from __future__ import annotations
 import asyncio
 import json
 import time
+from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from playwright.sync_api import sync_playwright
 
@@ -14,16 +15,11 @@ from services.portal.importing.pages.import_form import ANSWERS_FIELD, GRIDS_FIE
 from services.portal.importing.tables.grids import parse_grids
 from services.portal.staff_honours.sitting import MAX_PERSONS, REVIEWING
 from services.portal.staff_honours.workbook import write_workbook
-from tests.portal.features.workspace.office import LAST_YEAR, new_cluster
+from tests.portal.features.workspace.office import LAST_YEAR, Office, new_cluster
 from tests.portal.screenshots import open_page
 from tests.portal.staff_honours.generated import staff
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.bench.figures import Report
-    from tests.portal.features.workspace.office import Office
+lazy from tests.bench.figures import Report
 
 USUAL: Final = 200
 _CONFIRMED: Final = json.dumps({REVIEWING: "no"})

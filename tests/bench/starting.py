@@ -8,8 +8,9 @@ import subprocess
 import sys
 import time
 from importlib.metadata import entry_points
+from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import psutil
 
@@ -20,11 +21,7 @@ from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_inte
 from tests.bench.measures import cpu_seconds
 from tests.support.paths import SEED
 from thidua.cli.app import OWN
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 READY_SECONDS: Final = {name: 2.0 if name == "reporting" else 1.6 for name in ALL}
 YEAR_SECONDS: Final = 25

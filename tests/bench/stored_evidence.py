@@ -5,18 +5,16 @@ from __future__ import annotations
 import hashlib
 import os
 import random
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from datetime import datetime
+from pathlib import Path
+from typing import Final
 
 from services.archive.store import SealedLog
 from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
 from services.door.evidence.store import FileUsageRecord, FolderStore, store_upload
 from tests.support.waiting import wait_until
 from thidua.clock import to_ms
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from datetime import datetime
-    from pathlib import Path
 
 MEAN_BYTES: Final = 1_000_000
 

@@ -10,25 +10,21 @@ import threading
 import time
 from bisect import bisect_left
 from collections import deque
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
+from pathlib import Path
 from statistics import quantiles
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import psutil
 import redis
 
 from services.tools.running.runtime.processes import ALL
 from tests.bench.door import MOST_YEARS, post, requests
-from tests.bench.measures import bench, cpu_seconds
+from tests.bench.measures import Bench, bench, cpu_seconds
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from tests.bench.figures import Report
-    from tests.bench.measures import Bench
+lazy from tests.bench.figures import Report
 
 SENDERS: Final = 2
 EACH: Final = 20

@@ -5,19 +5,15 @@ from __future__ import annotations
 import asyncio
 import time
 import tracemalloc
+from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.pages.import_form import GRIDS_FIELD, encode_grids
 from services.portal.importing.tables.grids import parse_grids
-from tests.portal.features.workspace.office import CYCLE, new_cluster
+from tests.portal.features.workspace.office import CYCLE, Office, new_cluster
 from tests.portal.support.table_files import xlsx
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.bench.figures import Report
-    from tests.portal.features.workspace.office import Office
+lazy from tests.bench.figures import Report
 
 USUAL: Final = (6, 40)
 """Units and criteria."""

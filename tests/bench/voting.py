@@ -7,11 +7,13 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from math import inf
+from pathlib import Path
 from random import Random
 from resource import RUSAGE_CHILDREN, RUSAGE_SELF, getrusage
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.contracts.base import Share
 from thidua.voting.archive import ArchiveWriter, roll_text
@@ -19,20 +21,14 @@ from thidua.voting.ballots import Ballot, check_ballot, make_ballot, read_ballot
 from thidua.voting.checking import jobs_for
 from thidua.voting.credentials import draw_base58, draw_credential, open_credential
 from thidua.voting.election import Election, draft_election
-from thidua.voting.group import BELENIOS_2048
+from thidua.voting.group import BELENIOS_2048, RandomSource
 from thidua.voting.key_generation import draw_party
 from thidua.voting.questions import approve
 from thidua.voting.rule import Rule
 from thidua.voting.tally import add_up, decrypt_partially, open_tally
 from thidua.voting.trustees import Pedersen, Trustees
 from thidua.voting.verifying import verify_archive
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
-    from tests.bench.figures import Report
-    from thidua.voting.group import RandomSource
+lazy from tests.bench.figures import Report
 
 GROUP: Final = BELENIOS_2048.with_tables(BELENIOS_2048.g)
 TOOL: Final = "belenios-tool"

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from tests.shared.excel.largest_form import read_largest
-
-if TYPE_CHECKING:
-    from tests.bench.figures import Report
+lazy from tests.bench.figures import Report
 
 
 def workbook_read(report: Report, runs: int) -> None:

@@ -9,13 +9,14 @@ from __future__ import annotations
 import shutil
 import sys
 import time
+from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 from http.client import HTTPConnection
 from itertools import islice
 from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from urllib.parse import urlsplit
 
 import psutil
@@ -25,25 +26,19 @@ from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import Archive, SealedLog
 from services.common.installation.home_folder import CHECKPOINT_KEY
-from services.tools.running.runtime.processes import ALL
+from services.tools.running.runtime.processes import ALL, System
 from tests.bench.archives import blocks
 from tests.bench.auditing import PROCESSES, timed
 from tests.bench.door import MOST_YEARS, post, requests
 from tests.bench.growing import Growth, Taken
 from tests.bench.load import ORIGIN
-from tests.bench.measures import bench, cpu_seconds, settled
+from tests.bench.measures import Bench, bench, cpu_seconds, settled
 from tests.support.waiting import wait_until
 from thidua.audit.authentic import Authenticity
 from thidua.signing import SigningKey
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.running.runtime.processes import System
-    from tests.bench.figures import Report
-    from tests.bench.measures import Bench
+lazy from tests.bench.figures import Report
 
 PARTS: Final = 4
 RECENT: Final = 100_000

@@ -8,10 +8,11 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.tools.demo.format import read_scenario
 from tests.deploy.door_key import prove_door_key
@@ -36,9 +37,6 @@ from tests.deploy.steps import Steps
 from tests.deploy.upgrading import prove_upgrade
 from tests.deploy.year import SEED, prove_year
 from tests.support.servers import engine_answers
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
 
 NO_ENGINE: Final = (
     "Không có Docker engine nào trả lời: hãy cài và khởi động Docker.\n"

@@ -5,18 +5,14 @@ from __future__ import annotations
 import grp
 import os
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from tests.deploy.manual import ROOT
 from tests.deploy.proof import require
 from tests.deploy.registrar import register
-from tests.deploy.stack import StackError, get, run
+from tests.deploy.stack import Stack, StackError, get, run
 from thidua.signing import SigningKey
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.deploy.stack import Stack
 
 COMPOSE: Final = "docker compose -f deploy/compose.yaml"
 NOBODY: Final = 65534

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import closing
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.manual import DELETING_DATABASE, run_block, type_in
 from tests.deploy.proof import require
@@ -13,10 +13,8 @@ from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient
 from thidua.client.receipts import check_receipt, parse_receipt
 from thidua.signing import Algorithm, VerifyingKey, parse_jws
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.stack import Stack
+lazy from tests.deploy.steps import Steps
 
 NEW: Final = "services/door-2"
 COMMAND: Final = ("log", "replace-door-key", NEW)

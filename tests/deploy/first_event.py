@@ -5,14 +5,11 @@ from __future__ import annotations
 import json
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from tests.deploy.proof import require
-from tests.deploy.stack import OURS, StackError, run
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+from tests.deploy.stack import OURS, Stack, StackError, run
+lazy from tests.deploy.steps import Steps
 
 THIDUA: Final = str(Path(sys.executable).with_name("thidua"))
 REAL: Final = "thidua.test/p0"

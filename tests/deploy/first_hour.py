@@ -7,20 +7,17 @@ import re
 import sys
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+
+lazy import httpx
 
 from tests.deploy.checkout import FOLDER_SETTINGS, Checkout
 from tests.deploy.manual import BLOCK, ROOT
 from tests.deploy.proof import require
-from tests.deploy.stack import containers_of, get, run
+from tests.deploy.stack import Stack, containers_of, get, run
 from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    import httpx
-
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.steps import Steps
 
 PAGE: Final = ROOT / "docs" / "start/first-hour.md"
 LINK: Final = re.compile(r"http://\S+/tham-gia#\S+")

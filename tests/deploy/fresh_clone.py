@@ -7,20 +7,16 @@ import re
 import shutil
 import subprocess
 import time
+from collections.abc import Callable
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 import httpx
 
 from tests.deploy.proof import require
-from tests.deploy.stack import DEPLOY, get, run
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+from tests.deploy.stack import DEPLOY, Stack, get, run
+lazy from tests.deploy.steps import Steps
 
 BUILD_SECONDS: Final = 900
 WAITING: Final = "not set up yet"

@@ -4,15 +4,11 @@ from __future__ import annotations
 
 import json
 import shutil
-from typing import TYPE_CHECKING
 
 from tests.deploy.proof import require
-from tests.deploy.stack import StackError
+from tests.deploy.stack import Stack, StackError
 from tests.tools.running.serve.running import IDENTITY, ORIGIN, Served, entry, succeeded
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.steps import Steps
 
 
 def prove_from_serve(stack: Stack, steps: Steps) -> None:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from threading import Event
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import httpx
 
@@ -15,7 +16,7 @@ from services.common.parser_runner import MEBIBYTE
 from services.tools.demo.format import read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from tests.deploy.proof import require
-from tests.deploy.stack import OURS, STORES
+from tests.deploy.stack import OURS, STORES, Stack
 from tests.door.evidence.files import pdf
 from tests.support.clock import unix_time
 from tests.support.large_files import large_forms, large_pdfs, large_tables
@@ -27,12 +28,7 @@ from thidua.client.uploads import EvidenceClient, NotTakenError
 from thidua.clock import format_instant
 from thidua.excel.container import MAX_FILE
 from thidua.signing import SigningKey
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.steps import Steps
 
 AUTHORITY: Final = "BVHTTDL"
 CYCLE: Final = f"{AUTHORITY}/BGPB/2020"

@@ -4,18 +4,15 @@ from __future__ import annotations
 
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.checkout import Checkout
 from tests.deploy.not_root import PASSPHRASE
 from tests.deploy.proof import require
 from tests.deploy.registrar import register
-from tests.deploy.stack import StackError
+from tests.deploy.stack import Stack, StackError
 from thidua.signing import SigningKey
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.steps import Steps
 
 IN_OPERATOR: Final = "deploy/admin compose run --rm --no-deps -T --entrypoint sh operator -c"
 KEPT_FILES: Final = (

@@ -13,11 +13,12 @@ import re
 import secrets
 import threading
 import time
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, HTTPServer
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from tests.deploy.large_uploads import AUTHORITY, CYCLE, start_year
 from tests.deploy.manual import BLOCK, ROOT, type_in
@@ -27,15 +28,10 @@ from tests.deploy.stack import DEPLOY, Stack, StackError, get, run
 from tests.door.evidence.files import pdf
 from tests.support.s3_server import S3Server
 from tests.support.waiting import wait_until
-from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError
+from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError, Publisher
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from tests.deploy.steps import Steps
-    from thidua.client.door_client import Publisher
+lazy from tests.deploy.steps import Steps
 
 RESTORING: Final = "### Restoring with Compose\n"
 STATUS: Final = ("run", "--rm", "--no-deps", "--no-TTY", "operator", "status", "--inside")

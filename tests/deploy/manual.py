@@ -10,16 +10,12 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
-from tests.deploy.stack import DEPLOY, OURS, run
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from tests.deploy.stack import Stack
+from tests.deploy.stack import DEPLOY, OURS, Stack, run
 
 ROOT: Final = DEPLOY.parent
 MANUAL: Final = [

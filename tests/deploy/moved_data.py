@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.checkout import Checkout
 from tests.deploy.proof import require
 from tests.deploy.upgrading import upgrade_blocks
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.stack import Stack
+lazy from tests.deploy.steps import Steps
 
 KILLING_DOCKER: Final = """#!/bin/sh
 PATH=${PATH#*:}

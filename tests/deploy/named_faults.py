@@ -7,27 +7,23 @@ import os
 import signal
 import subprocess
 import time
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.proof import require
 from tests.deploy.registrar import registration
-from tests.deploy.stack import DEPLOY, IN_VOLUMES, StackError, run
+from tests.deploy.stack import DEPLOY, IN_VOLUMES, Stack, StackError, run
 from tests.deploy.witness_of_two_keys import PORT
 from tests.faults.containers import PAUSE
 from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient, DoorUnreachableError
 from thidua.tlog.notes import NoteKey
 from thidua.tlog.policy import Policy, write_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.steps import Steps
 
 NAMED_SECONDS: Final = 30.0
 STILL_SECONDS: Final = 65.0

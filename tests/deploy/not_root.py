@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import os
 import ssl
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.checkout import COMPOSE, Checkout
 from tests.deploy.manual import TLS, commands, find_command
 from tests.deploy.proof import require
 from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.stack import Stack
+lazy from tests.deploy.steps import Steps
 
 PASSPHRASE: Final = "seven words that nobody would ever guess"
 ROOT_KEY: Final = "deploy/secrets/founding/keys/root.pem"

@@ -3,15 +3,11 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
 
 from tests.deploy.checkout import Checkout
 from tests.deploy.proof import check_tls, require
-from tests.deploy.stack import StackError, containers_of
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+from tests.deploy.stack import Stack, StackError, containers_of
+lazy from tests.deploy.steps import Steps
 
 
 def prove_plain_compose(stack: Stack, steps: Steps) -> None:

@@ -5,8 +5,9 @@ from __future__ import annotations
 import socket
 import threading
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 
@@ -16,21 +17,15 @@ from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
 from services.tools.demo.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.demo.sandbox import JUDGES
 from tests.deploy.expected import differences
-from tests.deploy.stack import OURS, STORES, StackError, get, run
+from tests.deploy.stack import OURS, STORES, Stack, StackError, get, run
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import DoorClient
 from thidua.deciding.genesis import BY as GENESIS
-from thidua.signing import parse_jws
+from thidua.signing import SigningKey, parse_jws
 from thidua_server.service.embedded_redis import LOOPBACK
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.tools.demo.format import Scenario
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
-    from thidua.log import Entry
-    from thidua.signing import SigningKey
+lazy from services.tools.demo.format import Scenario
+lazy from tests.deploy.steps import Steps
+lazy from thidua.log import Entry
 
 COMPILERS: Final = "cc gcc g++ clang make ld rustc go"
 

@@ -7,21 +7,19 @@ import os
 import re
 import shutil
 import subprocess
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from mimetypes import guess_type
+from pathlib import Path
 from threading import Event, Thread
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.tools.running.runtime.proxy import serve_proxy
 from tests.deploy.stack import DEPLOY
 from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 PROCESSES: Final = ("web", "door", "ballots")
 PORTS: Final = {"loopback": 8080, "tls": 8443, "tls, the door's": 8444}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import tarfile
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.checkout import Checkout
 from tests.deploy.large_uploads import AUTHORITY, founding_time, play_until_first_report
@@ -17,10 +17,8 @@ from thidua.client.door_client import Publisher
 from thidua.client.personal_data import REF_BYTES, SALT_BYTES, DisclosedRow, Disclosure, commit
 from thidua.client.receipts import parse_receipt
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.stack import Stack
+lazy from tests.deploy.steps import Steps
 
 STATUS: Final = "deploy/admin status || true"
 NAME: Final = "Người thử nghiệm"

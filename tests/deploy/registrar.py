@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.proof import require
 from thidua.client.door_client import DoorClient, Publisher
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from thidua.signing import SigningKey
+lazy from tests.deploy.stack import Stack
+lazy from thidua.signing import SigningKey
 
 REGISTERED: Final = "thidua.units.unit-registered.v1"
 UNIT: Final = {"short_vi": "A", "kind": "other", "valid_from": "2015-01-01", "basis": "QĐ 1"}

@@ -7,7 +7,7 @@ import re
 import shlex
 from contextlib import closing
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.door_key import wait_until_sealed
 from tests.deploy.lost_machine import host_address
@@ -15,16 +15,13 @@ from tests.deploy.manual import find_command, run_block, type_in
 from tests.deploy.not_root import PASSPHRASE
 from tests.deploy.proof import require
 from tests.deploy.registrar import register
-from tests.deploy.stack import StackError
+from tests.deploy.stack import Stack, StackError
 from tests.support.s3_server import S3Server
 from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.key_request import KeyRequest
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
-    from thidua.signing import SigningKey
+lazy from tests.deploy.steps import Steps
+lazy from thidua.signing import SigningKey
 
 NEW_PASSPHRASE: Final = "other words that the leaver never saw"
 STEP_BY_STEP: Final = """

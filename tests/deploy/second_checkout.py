@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
 
 from tests.deploy.checkout import COMPOSE, Checkout
 from tests.deploy.manual import find_command
 from tests.deploy.proof import require
-from tests.deploy.stack import StackError, run
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+from tests.deploy.stack import Stack, StackError, run
+lazy from tests.deploy.steps import Steps
 
 
 def prove_second_checkout(stack: Stack, steps: Steps) -> None:

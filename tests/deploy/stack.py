@@ -11,16 +11,14 @@ import sys
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 
 from thidua.log import Entry, read_entry
 from thidua.signing import SigningKey
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from services.tools.demo.format import Setup
+lazy from services.tools.demo.format import Setup
 
 DEPLOY: Final = Path(__file__).parents[2] / "deploy"
 BACK_SECONDS: Final = 240.0

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator
 from contextlib import AsyncExitStack
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 import httpx
 import pytest
@@ -13,7 +15,7 @@ from pydantic import SecretStr
 from redis.backoff import NoBackoff
 from redis.exceptions import NoPermissionError, ResponseError
 from redis.retry import Retry
-from typer.testing import CliRunner
+from typer.testing import CliRunner, Result
 
 from services.common.installation.private_files import password_digest
 from services.common.installation.redis_connection import (
@@ -34,7 +36,7 @@ from services.tools.keys.redis_grants import AccessNotGrantedError, AclNotSavedE
 from tests.deploy.rights import known_rights
 from tests.door.direct import grant_direct_access, sign_appointment, wait_until_recorded
 from tests.door.stack import APPS, AUTHORITY, REAL, DoorStack, running_app
-from tests.support.servers import own_redis, redis_binary
+from tests.support.servers import Generation, own_redis, redis_binary
 from thidua.cli.app import main
 from thidua.client.door_client import Publisher
 from thidua.clock import parse_rfc3339, to_ms
@@ -42,16 +44,8 @@ from thidua.log import Names
 from thidua.log.entry import write_recorded
 from thidua_server.service.app import ServiceSettings
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from typer.testing import Result
-
-    from tests.support.servers import Generation
-    from thidua.deciding.genesis import Founding
-    from thidua_server.service.embedded_redis import RedisServer
+lazy from thidua.deciding.genesis import Founding
+lazy from thidua_server.service.embedded_redis import RedisServer
 
 NAMES: Final = Names()
 OWN, RECEIPTS = NAMES.incoming("LCA"), NAMES.receipts("LCA")

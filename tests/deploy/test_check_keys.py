@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import shutil
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from tests.deploy.stack import DEPLOY
 from tests.released.opened import FIRST, RELEASED, unpacked
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def installation(folder: Path, release: str = RELEASED[-1]) -> Path:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import closing
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 import pytest
@@ -16,10 +17,6 @@ from tests.deploy.proxies import house, nginx
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from thidua.client.identity import find_identity
 from thidua_server.service.embedded_redis import LOOPBACK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 COUNTRY = NameAttribute(NameOID.COUNTRY_NAME, "VN")
 CODE = NameAttribute(NameOID.COMMON_NAME, "LCA")

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import shutil
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from tests.deploy.stack import DEPLOY
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SETTINGS = "COMPOSE_PROFILES=tls\n"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import zipfile
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import typer
@@ -22,9 +22,6 @@ from services.tools.monitoring.doctor import (
 from tests.deploy.healthy_system import WELL
 from thidua.signing import Algorithm, SigningKey
 from thidua_server.service.embedded_redis import free_port
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PASSWORD = "b1f2c3d4e5f60718"
 ALL = frozenset(PROCESSES)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -21,9 +21,6 @@ from services.tools.installing.provisioning.secrets_folder import (
 )
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 ORIGIN = "thidua.test/p0"
 OLD = {

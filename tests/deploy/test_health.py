@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import threading
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -37,9 +38,6 @@ from tests.support.languages import assert_only
 from thidua.language import Language, both, in_language, join
 from thidua_server.service.embedded_redis import free_port
 from thidua_server.service.key_label import key_label
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def needs(now: HealthSnapshot, before: HealthSnapshot | None = None) -> tuple[str, ...]:

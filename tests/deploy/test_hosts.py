@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.__main__ import app
 from services.tools.installing.new_log import write_genesis_record
@@ -19,11 +20,6 @@ from services.tools.installing.provisioning.replication import (
 )
 from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, REPLICATION_MOUNT
 from tests.deploy.stack import DEPLOY
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from click.testing import Result
 
 ADDRESSES = FIRST, SECOND, THIRD = ("10.0.0.1", "10.0.0.12", "10.0.0.3")
 HOSTS = {"THIDUA_HOSTS": ",".join(ADDRESSES), "THIDUA_HOST_ADDRESS": FIRST}

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 import redis
@@ -14,9 +15,6 @@ from services.common.installation.home_folder import RECORD
 from services.tools.installing.init import init
 from services.tools.running.log_app import app as log_app
 from thidua_server.service.embedded_redis import free_port
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 ORIGIN = "so.test/p0"
 LOG = "{p0}:log"

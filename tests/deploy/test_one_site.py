@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import socket
 import ssl
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 import httpx
 import pytest
@@ -15,9 +16,6 @@ from services.tools.running.runtime.proxy import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
 from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 ANSWERED = {
     "/": "web",

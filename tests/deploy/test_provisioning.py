@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import stat
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
@@ -29,9 +30,6 @@ from tests.support.servers import own_redis
 from thidua.log import Names
 from thidua.signing import SigningKey
 from thidua_server.redis_log.entry_index import EntryIndex, Place
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 DECIDING = ("units", "ballots", "pledges")
 READS = ("init", "door", *DECIDING, "projector", "archive", "notifications", "caretaker", "vault")

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import gc
 import warnings
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 import psycopg
@@ -28,10 +30,6 @@ from tests.support.waiting import until, wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.store_faults import StoreFault, fault_of
 from thidua_server.service.stream_reader import Follower, new_broker, new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 pytestmark = pytest.mark.real_clock
 

@@ -7,7 +7,7 @@ import re
 import shutil
 import ssl
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from cryptography import x509
@@ -15,9 +15,6 @@ from cryptography import x509
 from tests.deploy.stack import DEPLOY
 from tests.support.certificates import issued
 from thidua.release import development_warning
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 DOCKER = r"""#!/usr/bin/env bash
 set -euo pipefail

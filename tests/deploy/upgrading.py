@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.deploy.checkout import COMPOSE, Checkout
 from tests.deploy.manual import commands
 from tests.deploy.proof import require
-
-if TYPE_CHECKING:
-    from tests.deploy.stack import Stack
-    from tests.deploy.steps import Steps
+lazy from tests.deploy.stack import Stack
+lazy from tests.deploy.steps import Steps
 
 SECTION: Final = "Upgrade"
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from contextlib import closing
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Scenario, read_scenario
 from tests.deploy.manual import BACKUP, FOLLOWING, LOST, TLS, TRIMMING, run_block, run_manual
 from tests.deploy.proof import (
     check_guards,
@@ -24,11 +24,8 @@ from tests.deploy.steps import Steps
 from tests.faults.tape import with_access
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import format_instant
-
-if TYPE_CHECKING:
-    from services.tools.demo.format import Scenario
-    from thidua.log import Entry
-    from thidua.signing import SigningKey
+lazy from thidua.log import Entry
+lazy from thidua.signing import SigningKey
 
 SEED: Final = DEPLOY.parent / "services" / "tools" / "demo" / "border-2020.jsonl"
 KILLED_SHORT: Final = ("units", "archive", "redis")

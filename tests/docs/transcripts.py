@@ -9,12 +9,10 @@ from __future__ import annotations
 
 import re
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple
+from pathlib import Path
+from typing import Final, NamedTuple
 
 from tests.docs.markdown_pages import blocks
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _VARYING: Final = re.compile(
     r"(?<=bao-cao-)\d{4}-\d\d-\d\d"  # The day in a report's name

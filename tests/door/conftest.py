@@ -1,15 +1,11 @@
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import AsyncIterator
 
 import pytest_asyncio
+lazy import pytest
 
 from tests.door.stack import APPS, REAL, DoorStack, play_until_cross_check, running_stack
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-
-    import pytest
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")

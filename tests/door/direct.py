@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from tests.door.stack import AUTHORITY, KEY_REGISTERED, NAMES, UNIT_REGISTERED
+from tests.door.stack import AUTHORITY, KEY_REGISTERED, NAMES, UNIT_REGISTERED, DoorStack
 from tests.support.waiting import until
 from thidua.signing import Algorithm, parse_jws
-
-if TYPE_CHECKING:
-    from tests.door.stack import DoorStack
-    from thidua.refusals import Code
+lazy from thidua.refusals import Code
 
 GRANTED: Final = "thidua.units.access-granted.v1"
 APPOINTED: Final = "thidua.units.delegate-appointed.v1"

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 from pydantic import SecretStr
@@ -18,7 +19,7 @@ from services.ballots.page.routes import BallotsSettings
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
 from services.pledges.app import create_app as pledges_app
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from services.tools.installing.new_log import plan_new_log, write_genesis_entries
 from services.units.app import create_app as units_app
 from tests.support.servers import own_redis
@@ -31,14 +32,8 @@ from thidua.log import Entry, Names
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-    from datetime import datetime
-
-    from services.tools.demo.format import Line
-    from thidua.deciding.genesis import Founding
-    from thidua_server.service.embedded_redis import RedisServer
+lazy from thidua.deciding.genesis import Founding
+lazy from thidua_server.service.embedded_redis import RedisServer
 
 THREE: Final = Path(__file__).parents[1] / "tools" / "demo" / "three-2023.jsonl"
 UNTIL: Final = "thidua.units.cross-check-planned.v1"

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final, override
+from pathlib import Path
+from typing import Any, Final, override
 
 from services.archive.store import Archive
 from services.ballots.domain import JUDGE as BALLOTS
@@ -31,13 +33,8 @@ from thidua_server.redis_log.entry_index import EntryIndex
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.loop import DecisionLoop, inbox_item
 from thidua_server.service.stream_reader import new_broker, new_client
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Sequence
-    from pathlib import Path
-
-    from tests.door.unusual_events import Message
-    from thidua.deciding.genesis import Founding
+lazy from tests.door.unusual_events import Message
+lazy from thidua.deciding.genesis import Founding
 
 NAMES: Final = Names()
 JUDGES: Final = (UNITS, BALLOTS, PLEDGES)

@@ -6,12 +6,13 @@ import json
 import os
 import shutil
 import subprocess
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
 from itertools import chain, islice
 from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import pytest
 
@@ -29,11 +30,7 @@ from thidua.deciding.judge_versions import CHANGES
 from thidua.deciding.log_index import recorded_event
 from thidua.signing import payload_of
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.deciding.genesis import Founding
+lazy from thidua.deciding.genesis import Founding
 
 ROUNDS: Final = int(os.environ.get("THIDUA_TEST_DOOR_LOGS", "0"))
 """The number of logs of each kind and judge version in the long form, where each gets every event type."""

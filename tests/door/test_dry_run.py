@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -12,9 +13,6 @@ from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, runnin
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import parse_jws, sign
 from thidua.signing.trial import TRIAL_TYP, with_event_header
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any
+from collections.abc import AsyncIterator
+from typing import Any
 
 import pytest
 import pytest_asyncio
@@ -21,9 +22,6 @@ from thidua_server.redis_log.entry_index import EntryIndex
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.indexing import complete
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -6,12 +6,14 @@ import asyncio
 import json
 from datetime import date, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import openpyxl
 import pytest
 from starlette.responses import JSONResponse
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from tests.door.stack import (
     CYCLE,
@@ -29,13 +31,7 @@ from thidua.excel.exporting import exported
 from thidua.excel.rules import gather, parse_events, read_events
 from thidua.excel.template import HEADING_ROW, filled
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from click.testing import Result
-
-    from thidua.client.door_client import Publisher
+lazy from thidua.client.door_client import Publisher
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.system]
 

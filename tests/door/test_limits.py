@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -25,9 +25,6 @@ from tests.support.waiting import until
 from thidua.errors import SettingsError
 from thidua.refusals import CATALOGUE, Code
 from thidua.signing import Algorithm
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 TOKEN = "k9-f3xq-very-long-token"
 

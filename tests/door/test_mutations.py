@@ -6,10 +6,11 @@ import json
 import os
 import sys
 from collections import Counter
+from collections.abc import Callable
 from contextlib import suppress
 from copy import deepcopy
 from random import Random
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pytest
 from hypothesis import given, settings
@@ -36,9 +37,6 @@ from thidua.log import read_entry, write_schema_refusal
 from thidua.refusals import CATALOGUE, Stage
 from thidua.signing import EMPTY_HASH, TYP, Algorithm, ParsedJws, SigningKey
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 pytestmark = pytest.mark.slow
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 import asyncio
 import os
 import sys
+from collections.abc import Iterator
 from contextlib import nullcontext, suppress
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pytest
 import schemathesis
@@ -29,9 +30,6 @@ from tests.door.stack import AUTHORITY, DoorStack
 from tests.support.waiting import PATIENCE, until
 from thidua.refusals import CATALOGUE, Stage
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 EXAMPLES: Final = int(os.environ.get("THIDUA_TEST_DOOR_EXAMPLES", "15"))
 """Requests made up for each route; `make test-long` asks for more."""

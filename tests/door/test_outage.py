@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING
+from collections.abc import AsyncIterator
+from pathlib import Path
 
 import pytest_asyncio
 from redis.exceptions import RedisError
+lazy import httpx
 
 from tests.door.stack import AUTHORITY, REAL, DoorStack, running_stack
 from tests.support.waiting import until
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-    from pathlib import Path
-
-    import httpx
 
 
 @pytest_asyncio.fixture

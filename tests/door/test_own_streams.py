@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 import pytest_asyncio
@@ -22,9 +22,7 @@ from tests.door.stack import (
 from tests.support.waiting import until
 from thidua.signing import event_hash, parse_jws
 from thidua.signing.keys import Algorithm
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import Publisher
+lazy from thidua.client.door_client import Publisher
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 import pytest_asyncio
@@ -12,9 +13,6 @@ from tests.support.waiting import until
 from thidua.client.receipts import DOOR_KID, check_receipt, door_key, parse_receipt
 from thidua.errors import SignatureError
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

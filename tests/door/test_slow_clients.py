@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING
 
 import httpx
 import pytest
@@ -18,9 +18,6 @@ from thidua.refusals import Code
 from thidua.refusals import problem as known_problem
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.http_heads import HeadsInTime
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -6,17 +6,14 @@ import json
 from datetime import UTC, datetime, timedelta
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+lazy from random import Random
 
 from thidua.client.door_client import Publisher
 from thidua.contracts import CONTRACTS, SERVICES, Scope
 from thidua.contracts import units as u
 from thidua.signing import Algorithm, SigningKey, possession_proof
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from thidua.deciding.genesis import Founding
+lazy from thidua.deciding.genesis import Founding
 
 GOLDEN: Final = Path(__file__).parents[1] / "shared" / "contracts" / "golden"
 AUTHORITY: Final = "BVHTTDL"

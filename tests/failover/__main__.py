@@ -20,13 +20,10 @@ import tempfile
 import time
 from dataclasses import asdict
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from tests.failover.network import UNSHARE, unavailable_reason
 from tests.support.trust_store import load_authorities_on_demand
-
-if TYPE_CHECKING:
-    from tests.failover.suite import Report
+lazy from tests.failover.suite import Report
 
 # A woken Sentinel is out of action for 30 s, so the fault that needs no Sentinel follows the freeze.
 FAULTS = ("killed", "partition", "lagging", "switch", "frozen", "store")

@@ -4,18 +4,15 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import reduce
 from itertools import pairwise
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from thidua.signing import parse_jws
 from thidua.tlog.merkle import leaf_hash, node_hash
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from thidua.log import Entry
+lazy from thidua.log import Entry
 
 
 class Acknowledgement(NamedTuple):

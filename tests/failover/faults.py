@@ -10,20 +10,16 @@ import signal
 import threading
 import time
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from redis import ResponseError
 
 from services.tools.installing.provisioning.replication import PRIMARY_NAME
 from tests.failover.checker import logged_event
-from tests.failover.installation import FailedError
+from tests.failover.installation import FailedError, Installation
 from tests.failover.network import OUTSIDE
 from thidua.clock import format_ms
-
-if TYPE_CHECKING:
-    from tests.failover.hosts import Host
-    from tests.failover.installation import Installation
-    from tests.failover.publishers import ContinuousPublisher
+lazy from tests.failover.hosts import Host
+lazy from tests.failover.publishers import ContinuousPublisher
 
 GIVE_UP_SECONDS = 60
 """Twice the permitted pause, so that a pause that is too long is still measured."""

@@ -8,10 +8,10 @@ import shutil
 import signal
 import subprocess
 import sys
+from collections.abc import Iterable
 from contextlib import closing
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import redis
 import yaml
@@ -28,11 +28,7 @@ from services.tools.installing.provisioning.replication import (
 from services.tools.installing.provisioning.secrets_folder import FOUNDING, REPLICATION_MOUNT
 from services.tools.running.runtime.forking import FORK_SERVER, ForkedProcess
 from thidua.log import Names
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from tests.failover.network import Node
+lazy from tests.failover.network import Node
 
 DEPLOY = Path(__file__).parents[2] / "deploy"
 PROBE_SECONDS = 3

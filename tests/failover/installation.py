@@ -10,11 +10,11 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from secrets import randbelow
-from typing import TYPE_CHECKING
 
 from redis import RedisError
 
@@ -37,14 +37,9 @@ from tests.failover.network import OUTSIDE, Node, create_bridge
 from tests.support.clock import real_now
 from tests.support.s3_server import S3Server
 from thidua.clock import to_ms
-from thidua.log import Names
+from thidua.log import Entry, Names
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from thidua.log import Entry
 
 ORIGIN = "failover.thidua.test/p0"
 AUTHORITY = "BNV"

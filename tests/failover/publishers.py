@@ -7,10 +7,11 @@ import re
 import threading
 import time
 from abc import ABC, abstractmethod
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import count, cycle
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from typing import Any, NamedTuple, override
 
 from redis import RedisError
 
@@ -18,19 +19,20 @@ from services.tools.demo.format import read_scenario
 from services.tools.installing.provisioning.redis_users import PUBLISHER
 from services.tools.installing.provisioning.replication import REDIS_PORT
 from tests.failover.checker import Acknowledgement
-from tests.failover.installation import AUTHORITY, ORIGIN, STREAM_PUBLISHER, FailedError
+from tests.failover.installation import (
+    AUTHORITY,
+    ORIGIN,
+    STREAM_PUBLISHER,
+    FailedError,
+    Installation,
+)
 from tests.support.clock import LAST_YEAR
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient
 from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from tests.failover.hosts import Host
-    from tests.failover.installation import Installation
+lazy from tests.failover.hosts import Host
 
 SCENARIO = Path(__file__).parents[1] / "tools" / "demo" / "three-2023.jsonl"
 YEAR = LAST_YEAR

@@ -4,31 +4,24 @@ from __future__ import annotations
 
 import re
 import time
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from redis import RedisError
 
 from services.common.installation.home_folder import POLICY_FILE
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
-from tests.failover.checker import SignedRoot, find_violations, longest_pause
+from tests.failover.checker import Acknowledgement, SignedRoot, find_violations, longest_pause
 from tests.failover.faults import FAULTS, Round
-from tests.failover.installation import FailedError, run_command
-from tests.failover.publishers import prepare_publishers
+from tests.failover.installation import FailedError, Installation, run_command
+from tests.failover.publishers import ContinuousPublisher, prepare_publishers
 from thidua.client.door_client import DoorClient
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import read_checkpoint
 from thidua.tlog.tiles import KEPT
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from tests.failover.checker import Acknowledgement
-    from tests.failover.hosts import Host
-    from tests.failover.installation import Installation
-    from tests.failover.publishers import ContinuousPublisher
+lazy from tests.failover.hosts import Host
 
 MAX_PAUSE_SECONDS = 30
 

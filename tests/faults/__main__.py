@@ -26,20 +26,16 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.tools.demo.format import read_scenario
 from tests.deploy.steps import Steps
 from tests.faults.cases import CASES
 from tests.faults.long_form import play_round
-from tests.faults.running import Run
-from tests.faults.tape import initialise_log, record, system, with_access
+from tests.faults.running import Result, Run
+from tests.faults.tape import Tape, initialise_log, record, system, with_access
 from tests.support.servers import engine_answers
 from tests.support.trust_store import load_authorities_on_demand
-
-if TYPE_CHECKING:
-    from tests.faults.running import Result
-    from tests.faults.tape import Tape
 
 SEED_YEAR: Final = Path(__file__).parents[2] / "services" / "tools" / "demo" / "border-2020.jsonl"
 HEAD: Final = ("case", "kills", "entries", "lost", "doubled", "other", "order", "read models", "s")

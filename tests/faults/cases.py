@@ -14,12 +14,13 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import httpx
 import redis
 
-from services.tools.running.runtime.processes import ALL
+from services.tools.running.runtime.processes import ALL, System
 from tests.faults.running import (
     Result,
     Run,
@@ -31,13 +32,8 @@ from tests.faults.running import (
     under,
 )
 from thidua_server.service.http_server import STOP_SECONDS
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.tools.demo.sandbox import Sandbox
-    from services.tools.running.runtime.processes import System
-    from tests.faults.tape import Tape
+lazy from services.tools.demo.sandbox import Sandbox
+lazy from tests.faults.tape import Tape
 
 LATE_SECONDS: Final = 1.0
 """The allowance for a busy machine's delay in noticing that a process has exited."""

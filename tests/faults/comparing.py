@@ -5,17 +5,14 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
 
 from services.reporting.projector.as_of import read_models_as_of
 from services.reporting.projector.fingerprint import compute_fingerprints
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.log import Entry
+lazy from thidua.log import Entry
 
 Order = dict[str, tuple[str, ...]]
 

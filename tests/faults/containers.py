@@ -11,17 +11,15 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import httpx
 
 from tests.deploy.stack import IN_VOLUMES, OURS, STORES, Stack, StackError, run
 from tests.support.waiting import wait_until
 from thidua.contracts import SERVICES
-
-if TYPE_CHECKING:
-    from tests.faults.tape import Tape
-    from thidua.log import Entry
+lazy from tests.faults.tape import Tape
+lazy from thidua.log import Entry
 
 DISKS: Final = {"redis": ("redis-data", 96), "postgres": ("postgres-17-data", 320)}
 """Each store's volume and the size of its disk in MiB."""

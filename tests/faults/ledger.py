@@ -3,15 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.log import Entry
+lazy from thidua.log import Entry
 
 
 @dataclass(slots=True)

@@ -12,9 +12,12 @@ import json
 import os
 import time
 from collections import Counter
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
+lazy import random
 
 import httpx
 
@@ -25,20 +28,13 @@ from tests.faults.comparing import Year, difference, not_served, read_models
 from tests.faults.containers import ENGINE_RESTART, PAUSE, Containers
 from tests.faults.ledger import Ledger
 from tests.faults.running import ALARMS, Strike, Striking
-from tests.faults.tape import hold_to
+from tests.faults.tape import Tape, hold_to
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.client.door_client import DoorClient, DoorUnreachableError
 from thidua.clock import format_instant
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    import random
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
-    from tests.deploy.steps import Steps
-    from tests.faults.tape import Tape
+lazy from tests.deploy.steps import Steps
 
 SOON: Final = 15.0
 """The seconds without progress after which a publisher resends its earlier events."""

@@ -6,9 +6,12 @@ import json
 import re
 import threading
 import time
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
+lazy import random
 
 import httpx
 import redis
@@ -17,22 +20,15 @@ from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.tools.demo.player import ScenarioPlayer
 from tests.faults.comparing import Difference, Year, difference, read_models
-from tests.faults.tape import PATIENCE, outcome, play, system
+from tests.faults.tape import PATIENCE, Tape, outcome, play, system
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.client.door_client import DoorClient, DoorUnreachableError
 from thidua.refusals import Code
 from thidua.signing import parse_jws
 from thidua_server.service.embedded_redis import NotStartedError
-
-if TYPE_CHECKING:
-    import random
-    from collections.abc import Callable, Iterator, Sequence
-    from pathlib import Path
-
-    from services.tools.demo.sandbox import Sandbox
-    from services.tools.running.runtime.processes import System
-    from tests.faults.tape import Tape
+lazy from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.running.runtime.processes import System
 
 ALARMS: Final = ("error", "critical")
 OK: Final = 200

@@ -5,10 +5,12 @@ from __future__ import annotations
 import itertools
 import shutil
 import threading
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Final, override
+from pathlib import Path
+from typing import Any, Final, override
 
 from services.tools.demo.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
@@ -21,13 +23,8 @@ from thidua.contracts import SERVICES
 from thidua.deciding.log_index import ChainHead
 from thidua.signing import EMPTY_HASH
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from pathlib import Path
-
-    from services.tools.demo.format import Scenario
-    from thidua.log import Entry
+lazy from services.tools.demo.format import Scenario
+lazy from thidua.log import Entry
 
 PATIENCE: Final = 180.0
 """The seconds for which a publisher retries; kills come in series and the machine may be busy."""

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
+
+lazy import pytest
 
 from services.reporting.projections.registry.units import UNITS
 from tests.audit.signed_log import signed_log
@@ -11,15 +13,8 @@ from tests.faults.containers import LOG_APPEND, MULTI, place_of_cut
 from tests.faults.ledger import Ledger
 from tests.reporting.entries import MINISTRY, Entries
 from thidua.contracts.units import AuthorityEstablished
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    import pytest
-
-    from thidua.log import Entry
 
 
 def a_log(home: Path) -> list[Entry]:

@@ -2,27 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date
 from decimal import Decimal
 from functools import cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.pledges.domain import JUDGE, Cycle
 from tests.support.story import Story, local, told_once
 from tests.units import year_2020 as year
 from tests.units.scenarios import assert_refused, joined, log_opened
+from thidua.contracts import Event, EventData, upcast
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts import upcast
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.deciding.offers import Offer, offers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from thidua.contracts import Event, EventData
 
 __all__ = ["assert_refused"]
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import date, timedelta
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from services.pledges.domain import JUDGE
+from services.pledges.domain import JUDGE, Cycle
 from tests.pledges.scenarios import (
     CHAIR,
     MINISTRY,
@@ -28,10 +28,7 @@ from tests.support.story import Story, local
 from tests.units import year_2020 as year
 from thidua.contracts import pledges as p
 from thidua.deciding import Recorded
-
-if TYPE_CHECKING:
-    from services.pledges.domain import Cycle
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 TYPES: Final = get_args(p.PledgesEvent)
 SLOW: Final = [HealthCheck.too_slow, HealthCheck.data_too_large]

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import Page, sync_playwright
 
 from services.portal.features.help.guide_files import PICTURES
 from services.tools.demo.format import read_scenario
@@ -20,9 +20,6 @@ from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.table_files import rows_of, xlsx
 from tests.support.paths import SEED
 from thidua.contracts import SERVICES
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 
 class Picture(NamedTuple):

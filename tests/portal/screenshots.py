@@ -8,23 +8,18 @@ from __future__ import annotations
 
 import shutil
 import sys
+from collections.abc import Callable, Collection
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import httpx
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import Page, Playwright, sync_playwright
 
 from tests.portal.support.navigation import find_form
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.shared.server.browser.fixtures import PROGRAMS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from playwright.sync_api import Page, Playwright
-
-    from services.tools.demo.format import Line
+lazy from services.tools.demo.format import Line
 
 CYCLE: Final = f"{AUTHORITY}/BGPB/2020"
 DESK: Final = "/ban-lam-viec"

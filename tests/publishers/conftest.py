@@ -1,6 +1,6 @@
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import pytest
 import redis
@@ -11,9 +11,6 @@ from services.tools.installing.provisioning.redis_users import PUBLISHER, publis
 from tests.publishers.samples import SAMPLES, Running
 from tests.system.one_unit import ORIGIN, one_unit
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 PASSWORD = "mat-khau"
 

@@ -8,14 +8,12 @@ import socket
 import struct
 import threading
 from collections import Counter
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.support.waiting import PATIENCE
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 CHUNK: Final = 65_536
 LONGEST_DELAY: Final = 0.2

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.tools.installing.new_log import plan_new_log, write_genesis_entries
 from services.tools.running.runtime.processes import System
@@ -12,12 +14,7 @@ from tests.faults.running import becomes_ready
 from tests.support.clock import real_now
 from thidua.clock import to_ms
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from thidua.deciding.genesis import Founding
+lazy from thidua.deciding.genesis import Founding
 
 # The archive in the reporting process reopens the log for writing after each Redis restart.
 PROCESSES: Final = ("reporting", "units", "door")

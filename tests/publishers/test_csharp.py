@@ -7,20 +7,16 @@ import re
 import uuid
 from base64 import urlsafe_b64encode
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
 import httpx
 import pytest
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
-from tests.publishers.samples import APPOINTED, CSHARP, appointed
+from tests.publishers.samples import APPOINTED, CSHARP, Running, appointed
 from tests.support.clock import real_now, unix_time
 from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.signing import SigningKey, sign
-
-if TYPE_CHECKING:
-    from tests.publishers.samples import Running
 
 pytestmark = pytest.mark.long
 

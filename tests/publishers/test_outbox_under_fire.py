@@ -10,9 +10,10 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import pytest
 
@@ -22,12 +23,8 @@ from tests.publishers.running import running_log
 from tests.publishers.sender import AUTHORITY, code
 from thidua.client.outbox import NotInOutboxError, Outbox, State
 from thidua.deciding.log_index import recorded_event
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.running.runtime.processes import System
-    from thidua.log import Entry
+lazy from services.tools.running.runtime.processes import System
+lazy from thidua.log import Entry
 
 pytestmark = pytest.mark.system
 

@@ -8,8 +8,9 @@ import re
 import shlex
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pytest
 
@@ -21,11 +22,7 @@ from tests.support.paths import ROOT, SEED
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.deciding.log_index import recorded_event
 from thidua_server.service.embedded_redis import free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.running.runtime.processes import System
+lazy from services.tools.running.runtime.processes import System
 
 ORIGIN: Final = "so.example.vn/p0"
 AUTHORITY: Final = "BVHTTDL"

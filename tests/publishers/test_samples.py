@@ -7,17 +7,14 @@ import re
 import shlex
 import unicodedata
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import httpx
 import pytest
 
 from tests.publishers.gateway import FAULTS, faulty_gateway
-from tests.publishers.samples import ROOT, SAMPLES, Sample, appointed
+from tests.publishers.samples import ROOT, SAMPLES, Running, Sample, appointed
 from thidua_server.service.embedded_redis import free_port
-
-if TYPE_CHECKING:
-    from tests.publishers.samples import Running
 
 pytestmark = pytest.mark.long
 

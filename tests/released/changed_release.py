@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from sqlalchemy import Column, Table
 
 from services.reporting.engine import columns
-
-if TYPE_CHECKING:
-    from sqlalchemy import Column, Table
 
 CHANGE, *WORDS = sys.argv[1:]
 READ_MODEL = columns.define_table

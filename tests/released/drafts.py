@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 
 from tests.support.clock import unix_time
 from thidua.client.evidence import RequestStatement, say
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import Publisher
+lazy from thidua.client.door_client import Publisher
 
 PATH = "/v1/drafts/5f0c3f0e-6a3e-4b8e-9f57-0d6f3f8a2b11"
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, override
+from collections.abc import Iterator
+from typing import Any, override
 
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
@@ -10,13 +11,9 @@ from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
 from thidua.deciding.batch import InboxItem, read_item
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.demo.format import Line, Scenario
-    from thidua.client.door_client import Reply
-    from thidua.deciding.genesis import Founding
+lazy from services.tools.demo.format import Line, Scenario
+lazy from thidua.client.door_client import Reply
+lazy from thidua.deciding.genesis import Founding
 
 NEARBY = 25
 """How many of the preceding and following lines are tried out of order before each line."""

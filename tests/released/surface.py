@@ -10,14 +10,16 @@ import inspect
 import pkgutil
 import re
 import sys
+from collections.abc import Iterable, Iterator, Mapping
 from importlib import import_module
 from importlib.metadata import entry_points
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import typer
 from typer.main import get_command
+lazy from click import Command, Parameter
 
 from services import __main__ as processes
 from services.caretaker.alerts.settings import AlertSettings
@@ -28,11 +30,6 @@ from tests.released.listings import write_listing
 from thidua.cli.app import app as thidua
 from thidua.contracts import CONTRACTS
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
-    from click import Command, Parameter
 
 ROOT = Path(processes.__file__).parents[1]
 ORIGIN = "sandbox/surface"

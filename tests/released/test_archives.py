@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from typer.testing import CliRunner
@@ -18,9 +18,6 @@ from thidua.tlog.addresses import read_address
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import read_policy
 from thidua.tlog.tiles import CHECKPOINT
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.slow
 

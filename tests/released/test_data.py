@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 import re
 import secrets
+from collections.abc import Iterator
 from contextlib import closing
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 import pytest
@@ -40,10 +41,6 @@ from thidua.voting.election import read_election
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.tally import tally_in
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 pytestmark = pytest.mark.system
 

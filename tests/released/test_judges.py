@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -16,9 +16,6 @@ from thidua.deciding import Recorded, Refused
 from thidua.log.entry import read_entry
 from thidua.tlog.policy import read_policy
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SCENARIOS = ("border-2020", "cum-so", "cum-tinh", "khoi-so", "khoi-xa", "truong-hoc")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import closing
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -13,9 +13,6 @@ from services.common.vault import Vault
 from tests.audit.persons import REFS, row
 from tests.released.opened import releases_with, unpacked
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.parametrize("release", releases_with("keys"))

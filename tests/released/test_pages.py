@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 import pytest
@@ -16,9 +16,6 @@ from tests.released.breaks import covers
 from tests.released.frozen import listed_name
 from tests.released.opened import unpacked
 from thidua.tlog.prints import releases
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.system
 

@@ -14,9 +14,9 @@ import tarfile
 import tempfile
 import time
 from contextlib import closing
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 import redis
@@ -57,10 +57,6 @@ from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.tlog.policy import write_policy
 from thidua_server import browser
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
 
 ARCHIVE = Path("archive", "archive")
 CYCLE = "BVHTTDL/BGPB/2020"

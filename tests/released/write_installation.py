@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from moto.server import ThreadedMotoServer
 
@@ -16,10 +17,6 @@ from tests.support.clock import real_now
 from tests.tools.running.serve.running import IDENTITY, Served, succeeded
 from thidua_server.service.bucket import Bucket, BucketAddress
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 WEBHOOK = """
 [endpoints.van-ban]

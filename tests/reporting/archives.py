@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, override
+from pathlib import Path
+from typing import override
 
 from services.archive.store import Archive
 from thidua.audit.authentic import Authenticity
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.log import Entry
+lazy from thidua.log import Entry
 
 ORIGIN = "sandbox/test/p0"
 

@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from datetime import datetime
+from typing import Any
 
 from tests.support.story import local
 from thidua.clock import format_instant, to_ms
-from thidua.contracts import service_of
+from thidua.contracts import EventData, service_of
 from thidua.log import write_recorded, write_refused, write_schema_refusal
 from thidua.signing import EMPTY_HASH, event_hash
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-
-    from thidua.contracts import EventData
 
 AUTHORITY = "BVHTTDL"
 CYCLE = "BVHTTDL/BGPB/2020"

@@ -4,15 +4,11 @@ from __future__ import annotations
 
 from datetime import timedelta
 from functools import cache
-from typing import TYPE_CHECKING
 
-from tests.ballots.secret_ballots.phieu_kin import NAME, draft, drafted, is_open
+from tests.ballots.secret_ballots.phieu_kin import NAME, Held, draft, drafted, is_open
 from tests.ballots.year_2020 import CHAIR, UNITS
 from tests.reporting.entries import Entries
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from tests.ballots.secret_ballots.phieu_kin import Held
 
 
 @cache

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import pytest
-from sqlalchemy import update
+from sqlalchemy import Engine, update
 
 from services.archive.fingerprint_publishing import current_fingerprints_if_at_position
 from services.reporting.engine.database import generations, write_transaction
@@ -25,12 +23,8 @@ from thidua.deciding.log_index import Opened, datetime_from_ms, open_jws
 from thidua.errors import MalformedError
 from thidua.log import Entry, read_entry
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from sqlalchemy import Engine
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
 
 pytestmark = pytest.mark.slow
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator
+from typing import Any
 
 import pytest
 from sqlalchemy import Connection, Engine, text
@@ -13,11 +14,7 @@ from services.reporting.projections.log.timeline import TIMELINE
 from services.reporting.projector.live import DatabaseUnavailableError, Projector
 from tests.support.waiting import wait_until
 from thidua_server.service.store_faults import StoreRefusedError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from tests.reporting.entries import Entries
+lazy from tests.reporting.entries import Entries
 
 pytestmark = pytest.mark.postgres
 

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
+from datetime import datetime
 from itertools import pairwise
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING
 
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
-from sqlalchemy import event, text
+from sqlalchemy import Engine, event, text
 
 from services.reporting.engine.database import FencedError, open_engine, write_transaction
 from services.reporting.engine.snapshot import read_snapshot
@@ -40,12 +41,6 @@ from tests.support.story import local
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
 from thidua.errors import LogCorruptError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-
-    from sqlalchemy import Engine
 
 pytestmark = pytest.mark.slow
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import UTC, date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 import pytest
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import create_bookkeeping_tables
 from services.reporting.engine.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
@@ -48,11 +49,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV2
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sqlalchemy import Engine
 
 
 @pytest.fixture

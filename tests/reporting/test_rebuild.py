@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import threading
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 import pytest
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import FencedError, all_generations, read_transaction
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
@@ -22,16 +23,9 @@ from services.reporting.projector.rebuild import (
     roll_back_generation,
 )
 from services.reporting.queries.officers.seats import read_officers
-from tests.reporting.entries import CYCLE, NEXT
+from tests.reporting.entries import CYCLE, NEXT, Entries
 from tests.support.story import local
 from thidua.errors import LogCorruptError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from sqlalchemy import Engine
-
-    from tests.reporting.entries import Entries
 
 pytestmark = pytest.mark.slow
 

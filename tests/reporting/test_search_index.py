@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import unicodedata
 from datetime import date
-from typing import TYPE_CHECKING
 
-from sqlalchemy import inspect
+from sqlalchemy import Engine, inspect
 
 from services.reporting.engine.database import create_generation, drop_generation, write_transaction
 from services.reporting.engine.search_tokens import parse_query
@@ -20,9 +19,6 @@ from services.reporting.queries.log.search_queries import (
 from tests.reporting.entries import MINISTRY, Entries, unit
 from tests.reporting.year import founding
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from sqlalchemy import Engine
 
 PHRASE = "Làng Tả Van có homestay, đồng hành cùng Hòa Bình theo QĐ 07/2019"
 SCATTERED = "Van nước bên tả ngạn; 文化; qq; OR NOT; 1e5"

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from sqlalchemy import MetaData, Table
+from sqlalchemy import Engine, MetaData, Table
 
 from services.reporting.engine.columns import (
     boolean_column,
@@ -15,9 +13,6 @@ from services.reporting.engine.columns import (
 )
 from services.reporting.engine.database import write_transaction
 from services.reporting.engine.writer import TableWriter
-
-if TYPE_CHECKING:
-    from sqlalchemy import Engine
 
 ODD = 'Sở "A" \\u0000 %s {x}, \'\t\n\x01\u2028😀'
 DOCUMENTS = (None, ODD, [], {"b": [2**70, None], ODD: True, "a": {}})

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.nominations.eligibility import OFFICES
 from tests.rules.disturbed_year import CONFERENCE, Cluster
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.registry import heirs
-
-if TYPE_CHECKING:
-    from services.ballots.domain.voting.ballot import Ballot
+lazy from services.ballots.domain.voting.ballot import Ballot
 
 HEAD, FIRST, SECOND = "truong-ban", "uy-vien-1", "uy-vien-2"
 _ATTEMPTS: Final = 30

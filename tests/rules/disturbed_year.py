@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
 from datetime import date, datetime, timedelta
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
+lazy from random import Random
 
 from tests.rules.short_year import initial_cluster
 from tests.support.story import local
@@ -16,13 +18,8 @@ from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded, Refused
 from thidua.deciding.registry import Registry, local_day
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from random import Random
-
-    from services.ballots.domain import Cycle
-    from thidua.contracts import EventData
+lazy from services.ballots.domain import Cycle
+lazy from thidua.contracts import EventData
 
 UNITS: Final = ("AAA", "BBB", "CCC", "DDD", "EEE", "FFF", "GGG")
 OFFICERS: Final = ("AAA", "BBB")

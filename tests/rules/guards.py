@@ -21,18 +21,15 @@ import tempfile
 import time
 import tomllib
 import traceback
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pytest
+lazy from pydantic import BaseModel
 
 from tests.rules.mutants import FOLDERS, ROOT, Importer, Mutant, find_mutants
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pydantic import BaseModel
 
 TESTS: Final = ("tests/units", "tests/pledges", "tests/ballots", "tests/rules")
 HEAVIER: Final = {

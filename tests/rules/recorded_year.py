@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from datetime import timedelta
 from functools import cache
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from services.tools.demo.shipped import SEED
 from tests.support.story import local
 from thidua.clock import local_day
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.tools.demo.format import Line
 
 CYCLE: Final = "BVHTTDL/BGPB/2020"
 AUTHORITY: Final = "BVHTTDL"

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from tests.support.story import local
 from tests.system.together import SERVICES, Together
@@ -23,10 +24,6 @@ from thidua.contracts.rulebook import (
     VotingRules,
 )
 from thidua.deciding.judge_versions import NEWEST
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from datetime import datetime
 
 CODES: Final = ("AAA", "BBB", "CCC", "DDD", "EEE")
 NUMBERS: Final = range(len(CODES))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import random
-from typing import TYPE_CHECKING, Final, override
+from typing import Final, override
 
 import pytest
 
@@ -12,13 +12,10 @@ from tests.rules.whole_year import STAGES
 from tests.support.seeds import seeds
 from tests.tools.demo.going_by import is_it
 from tests.units import year_2020 as year
-from thidua.contracts import Scope, service_of, upcast
+from thidua.contracts import EventData, Scope, service_of, upcast
 from thidua.contracts.units import CrossCheckPlanned
 from thidua.deciding.offers import Offer, hypothetical_event, offers
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
-    from thidua.deciding import Refused
+lazy from thidua.deciding import Refused
 
 YEARS: Final = 6
 MERGERS_DURING_THE_CROSS_CHECK: Final = (53, 619)

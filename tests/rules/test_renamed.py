@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 import pytest
 from hypothesis import Phase, given, settings
@@ -12,9 +13,6 @@ from hypothesis import strategies as st
 
 from tests.rules.short_year import CODES, NUMBERS, Facts, IrrelevantInputs, outcome, played
 from thidua.contracts.rulebook import TieRule
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 CASES: Final = int(os.environ.get("THIDUA_RULES", "12"))
 """How many years are tried; ``make test-long`` tries more."""

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import date, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pytest
 
@@ -37,9 +38,6 @@ from thidua.contracts.registry import taken_by
 from thidua.contracts.rulebook import CriterionV2, Question, ScoringTableV2, TieRuleV2
 from thidua.deciding import Recorded
 from thidua.deciding.judge_versions import CHANGES
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 CHAIR, DEPUTY, MINISTRY = year.CHAIR, year.DEPUTY, year.MINISTRY
 MORNING: Final = "2020-11-21 09:00"

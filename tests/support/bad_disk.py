@@ -5,13 +5,11 @@ from __future__ import annotations
 import errno
 import io
 import os
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    import pytest
+lazy import pytest
 
 
 def make_unreadable(monkeypatch: pytest.MonkeyPatch, broken: Path) -> None:

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import secrets
 import threading
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import pytest
 
 from thidua_server.service.bucket import Bucket, BucketAddress
 from thidua_server.service.embedded_redis import free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 @pytest.fixture(scope="session")

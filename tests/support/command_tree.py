@@ -5,15 +5,12 @@ from __future__ import annotations
 from functools import cache
 from importlib import import_module
 from importlib.metadata import entry_points
-from typing import TYPE_CHECKING
 
 import typer
 from typer.main import get_command
+lazy from click import Command
 
 from thidua.cli.app import OWN, _build_command_tree, app
-
-if TYPE_CHECKING:
-    from click import Command
 
 
 def app_for(name):

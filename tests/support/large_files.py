@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import io
 import zipfile
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from tests.shared.excel import formatted_forms as forms
 from tests.shared.excel.workbooks import with_part
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def large_forms() -> Iterator[tuple[str, bytes]]:

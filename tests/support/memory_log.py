@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from tests.support.clock import real_now
 from thidua.log.entry import Entry, read_entry
@@ -26,13 +26,10 @@ from thidua.log.event_log import (
     IdUsed,
     InboxFull,
     Outline,
+    Receipt,
     Shrunk,
+    UnloggedAnswer,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from thidua.log.event_log import Receipt, UnloggedAnswer
 
 
 def _now_ms() -> int:

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import pytest
 import redis
 
 from tests.support.servers import NAMED, Server
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _REFUSAL: Final = (
     "Cơ sở dữ liệu Redis số {number} đã có dữ liệu từ trước, nên bộ kiểm thử không xóa. Hãy đặt "

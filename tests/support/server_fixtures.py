@@ -7,15 +7,13 @@ Enable it in the top-level ``conftest.py``: ``pytest_plugins = ["tests.support.s
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Iterator
+from typing import Final
 
 import pytest
 
 from tests.support import scratch_redis
 from tests.support.servers import Server, postgres_server, redis_server
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 ASKING: Final = frozenset({"redis_url", "postgres_url", "new_postgres_database"})
 RAN_ON: Final = "thidua-server"

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import hashlib
 from base64 import urlsafe_b64encode
+from collections.abc import Callable
 from copy import copy
 from datetime import UTC, date, datetime, timedelta
 from functools import cache, wraps
-from typing import TYPE_CHECKING
 
 from thidua.contracts import Event, EventData, upcast
 from thidua.deciding import DerivedEvent, Judge, Judgement, Recorded
 from thidua.deciding.state import Folded
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 def local(text: str) -> datetime:

@@ -10,12 +10,10 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from typing import Final
 
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from thidua.client.door_client import DoorClient, Reply
+lazy from thidua.client.door_client import DoorClient, Reply
 
 What = str | Callable[[], object]
 """A description of the awaited condition, or a function that describes it and the actual state on timeout."""

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from services.tools.installing.new_log import plan_new_log, write_genesis_entries
 from services.tools.running.runtime.processes import System
@@ -14,12 +16,7 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import to_ms
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from thidua.deciding.genesis import Founding
+lazy from thidua.deciding.genesis import Founding
 
 ORIGIN: Final = "so.example.vn/p0"
 AUTHORITY: Final = "BVHTTDL"

@@ -7,17 +7,15 @@ import gzip
 import re
 import threading
 from base64 import b64decode, b64encode, urlsafe_b64encode
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from tests.support.loopback import listening
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
 
 TRACES: Final = "traces"
 _FOLDERS: Final = {"valkey": "redis", "archive": "archive", TRACES: TRACES, "keys": "keys"}

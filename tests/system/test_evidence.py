@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import threading
+from collections.abc import Iterator
 from contextlib import closing
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 from typer.testing import CliRunner
@@ -18,10 +20,6 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.evidence import EvidenceFileError, sha256_of
 from thidua.client.uploads import EvidenceClient, NotTakenError
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 pytestmark = pytest.mark.system
 

@@ -9,7 +9,7 @@ import signal
 import subprocess
 import sys
 import threading
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import pytest
 import redis
@@ -21,15 +21,10 @@ from tests.faults.running import OK, readiness
 from tests.faults.tape import initialise_log, system
 from tests.support.paths import THREE
 from tests.support.waiting import PATIENCE, wait_until
-from thidua.client.door_client import DoorClient, Publisher
+from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.log import Names
 from thidua_server.service.http_server import LAST_SECONDS, NOT_IN_TIME, STOP_SECONDS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.demo.sandbox import Sandbox
-    from thidua.client.door_client import Reply
+lazy from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.system
 

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import pytest
 
 from services.tools.demo.player import ScenarioPlayer
-from services.tools.demo.sandbox import sandbox
+from services.tools.demo.sandbox import Sandbox, sandbox
 from tests.support.waiting import judged
 from tests.system.three_units import says, until
 from thidua.client.door_client import DoorClient, Reply
 from thidua.clock import parse_rfc3339
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.system
 

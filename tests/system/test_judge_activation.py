@@ -5,8 +5,10 @@ from __future__ import annotations
 import os
 import random
 from collections import Counter
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from datetime import datetime
+from typing import Any
 
 import pytest
 
@@ -16,20 +18,13 @@ from services.tools.demo.rehearsal import PureDoor
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from tests.system.activation import SCENARIO, activated_at
 from thidua.audit.rejudging import Rejudging
-from thidua.contracts import SERVICES
+from thidua.contracts import SERVICES, Event
 from thidua.contracts.ballots import EligibilityDetermined
 from thidua.contracts.units import CalendarPublishedV2
 from thidua.deciding import Judge, Judgement, Refused, View
 from thidua.deciding.log_index import recorded_event, service_source
-from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from thidua.contracts import Event
-    from thidua.deciding.genesis import Founding
-    from thidua.log.entry import Entry
+from thidua.log.entry import Entry, read_entry
+lazy from thidua.deciding.genesis import Founding
 
 PLACES = range(len(SCENARIO.lines) + 1)
 ASKED = os.environ.get("THIDUA_ACTIVATIONS", "4")

@@ -5,8 +5,10 @@ from __future__ import annotations
 import asyncio
 import os
 import signal
+from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -14,7 +16,7 @@ import pytest_asyncio
 from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
-from services.caretaker.health.assessment import assess_health
+from services.caretaker.health.assessment import Figures, HealthSnapshot, assess_health
 from services.caretaker.health.polling import HealthPoller, parse_metrics, process_urls
 from services.combined.app import create_app as reporting_app
 from services.tools.monitoring.status_report import format_report
@@ -24,13 +26,6 @@ from tests.support.waiting import until
 from thidua.client.door_client import Publisher
 from thidua.signing import Algorithm, SigningKey
 from thidua_server.service.app import ServiceSettings
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-    from pathlib import Path
-
-    from services.caretaker.health.assessment import Figures, HealthSnapshot
-
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.real_clock]
 

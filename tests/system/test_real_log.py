@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -16,10 +18,6 @@ from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 pytestmark = pytest.mark.system
 

@@ -11,17 +11,18 @@ import sqlite3
 import subprocess
 import sys
 from base64 import b64encode, urlsafe_b64encode
+from collections.abc import Callable, Iterator
 from contextlib import closing
 from dataclasses import replace
 from itertools import groupby
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, override
+from typing import Final, override
 
 import httpx
 import pytest
 import redis
 
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from services.tools.demo.sandbox import Sandbox, sandbox
 from services.tools.demo.secret_ballots import (
     SimulatedVotingClients,
@@ -41,11 +42,6 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.tlog.policy import write_policy
 from thidua.voting.verifying import verify_archive
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from services.tools.demo.format import Line
 
 pytestmark = [pytest.mark.system, pytest.mark.timeout(900)]
 

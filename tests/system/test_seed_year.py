@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -10,7 +10,7 @@ from services.reporting.engine.database import open_engine
 from services.reporting.queries.outcome import read_cycle_outcome
 from services.tools.demo.format import read_scenario
 from services.tools.demo.results import describe_outcome
-from services.tools.demo.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES, Sandbox
 from tests.support.empty_read_models import start_projector
 from tests.support.paths import SEED
 from tests.support.played import played
@@ -20,10 +20,7 @@ from thidua.audit.rejudging import NotFollowingError, Rejudging
 from thidua.language import Language
 from thidua.log import Entry, read_entry
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from services.tools.demo.sandbox import Sandbox
-    from thidua.deciding.genesis import Founding
+lazy from thidua.deciding.genesis import Founding
 
 Log = tuple["Founding", list[tuple[int, bytes]]]
 

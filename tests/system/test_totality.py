@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import Any, Final, get_args
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -18,18 +19,12 @@ from tests.support.story import Story
 from tests.units import scenarios as reporting
 from tests.units import year_2020 as year
 from tests.units.any_events import any_correction, any_data
-from thidua.contracts import Scope
+from thidua.contracts import Event, EventData, Scope
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding import Judge, Judgement, Recorded, Refused
 from thidua.deciding.offers import offers
 from thidua.refusals import CATALOGUE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.contracts import Event, EventData
-    from thidua.deciding import Judge
 
 pytestmark = pytest.mark.slow
 

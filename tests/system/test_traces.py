@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 import pytest
+lazy import httpx
 
 from services.door.traces import VOTE_TYPES
 from services.tools.demo.format import read_scenario
@@ -17,18 +20,10 @@ from services.tools.running.runtime.processes import APART, System
 from tests.support.paths import THREE
 from tests.system.collector import Collector, Span, a_collector
 from thidua.client.door_client import DoorClient
-from thidua.log import Names
+from thidua.log import Entry, Names
 from thidua.signing import parse_jws
 from thidua_server.service.embedded_redis import RedisServer
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    import httpx
-
-    from thidua.log import Entry
 
 pytestmark = [pytest.mark.system, pytest.mark.timeout(900)]
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable
 from copy import copy
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import Any, Final, TypeVar
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
@@ -17,12 +18,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.registry import service_of
 from thidua.deciding import Judge, Judgement, Recorded
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from thidua.contracts import Event, EventData
-    from thidua.deciding.registry import Frame
+lazy from thidua.contracts import Event, EventData
+lazy from thidua.deciding.registry import Frame
 
 Data = TypeVar("Data", bound="EventData")
 

@@ -1,9 +1,10 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -14,12 +15,7 @@ from tests.system.three_units import until
 from tests.tools.backing_up.houses import CYCLE, Installation, Played, at_rest, create_installation
 from thidua.client.door_client import DoorClient
 from thidua.client.uploads import EvidenceClient
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.tools.demo.player import ScenarioPlayer
+lazy from services.tools.demo.player import ScenarioPlayer
 
 BACKUPS = 6
 

@@ -5,9 +5,10 @@ from __future__ import annotations
 import json
 import re
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from hypothesis import strategies as st
+lazy from hypothesis.strategies import SearchStrategy
 
 from tests.units import year_2020 as year
 from thidua.contracts.registry import service_of
@@ -15,11 +16,7 @@ from thidua.contracts.remedies import REMEDIES, identifying_fields, withdrawing_
 from thidua.contracts.units import JudgeActivated
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
-
-if TYPE_CHECKING:
-    from hypothesis.strategies import SearchStrategy
-
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 POINTS: Final = ("0", "0.25", "0.5", "1", "4.5", "5", "10", "12", "-1", "99999.99", "-99999.99")
 DATES: Final = ("2020-03-20", "2020-11-06", "2020-11-09", "2025-07-01", "0001-01-01", "9999-12-31")

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation, Period
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from tests.support.story import Story
+lazy from services.units.domain import Cycle
+lazy from tests.support.story import Story
 
 FIRST = Period(code="quy-1", name_vi="Quý I", last_month=3, days=10)
 

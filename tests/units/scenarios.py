@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from datetime import date
+from decimal import Decimal
 from functools import cache
-from typing import TYPE_CHECKING
 
 from services.units.domain import JUDGE, Cycle
 from services.units.queries import standings
@@ -15,13 +16,8 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.judge_versions import NEWEST
 from thidua_server.rules.opaque_state import OpaqueState
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from decimal import Decimal
-
-    from thidua.contracts import Event, EventData
-    from thidua.refusals import Code
+lazy from thidua.contracts import Event, EventData
+lazy from thidua.refusals import Code
 
 ORIGIN = "sandbox/border/p0"
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -13,10 +12,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from tests.support.story import Story
+lazy from services.units.domain import Cycle
+lazy from tests.support.story import Story
 
 AT = "2020-11-22 08:00"
 OF_DELEGATE, OF_COUNTER = "d" * 64, "c" * 64

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, get_args
+from typing import get_args
 
-from services.units.domain import JUDGE
+from services.units.domain import JUDGE, Cycle
 from tests.support.story import Story
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.deciding import Recorded
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
 
 TYPES = get_args(u.UnitsEvent)
 JUDGED = {kind.TYPE for kind in TYPES}

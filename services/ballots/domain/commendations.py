@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal, get_args
+from typing import Final, Literal, get_args
 
 from services.ballots.domain.awards.conferring import (
     check_not_suspended,
@@ -39,9 +39,7 @@ from thidua.deciding.rule_versions import COMMENDATION_KEEPS_TRUE_DATE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.awards import title_for_recipient
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.state import Cycle
 
 
 @dataclass(frozen=True)
@@ -317,7 +315,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
         yield Offer(refused, subject, frozenset({"reason"}))
 
 
-TOPIC: Final = Topic[c.CommendationsEvent](
+TOPIC: Final[Topic[c.CommendationsEvent]] = Topic[c.CommendationsEvent](
     rules={
         c.CommendationProposed: decide_commendation_proposed,
         c.CommendationDecided: decide_commendation_decided,

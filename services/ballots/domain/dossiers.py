@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from services.ballots.domain.event_context import (
     EventContext,
@@ -26,10 +26,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.awards import late_dossier_refusal
 from thidua_server.rules.working_days import add_working_days, unpublished_year
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = (
     b.DossierSubmitted
@@ -425,7 +422,7 @@ def working_day_deadline(context: EventContext, clock: str, since: date | None) 
     return Deadline(date=last, kind="at-latest")
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.DossierSubmitted: decide_dossier_submitted,
         b.DossierReceived: decide_dossier_received,

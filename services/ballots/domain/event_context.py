@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.nominations.eligibility import OFFICES, EligibilityFacts
 from thidua.contracts import Event, EventData, Role
@@ -45,12 +45,9 @@ from thidua.deciding.rule_versions import (
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.awards import is_answered, needs_council, uses_quota
-
-if TYPE_CHECKING:
-    from services.ballots.domain.conference.meeting import Conference
-    from services.ballots.domain.state import AwardProcessState, Cycle
-    from services.ballots.domain.voting.ballot import Ballot, Proposal
-
+lazy from services.ballots.domain.conference.meeting import Conference
+lazy from services.ballots.domain.state import AwardProcessState, Cycle
+lazy from services.ballots.domain.voting.ballot import Ballot, Proposal
 
 UnitTitle = tuple[str, str]
 """A pair of unit code and title code."""

@@ -2,19 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from services.ballots.domain.conference.standing import seats_of
-from services.ballots.domain.event_context import DECISION_FIELDS
+from services.ballots.domain.event_context import DECISION_FIELDS, EventContext
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer
-from thidua_server.rules.seats import OFFICES, seats_on
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.ballots.domain.event_context import EventContext
-    from thidua_server.rules.seats import Seat
+from thidua_server.rules.seats import OFFICES, Seat, seats_on
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:

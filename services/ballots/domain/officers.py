@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.ballots.domain import officer_offers
 from services.ballots.domain.event_context import (
@@ -46,9 +46,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.corrections import unknown_item_refusal
 from thidua_server.rules.seats import OFFICES, Term, terms_by_seat
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.state import Cycle
 
 Events = OfficerDecision
 
@@ -406,7 +404,7 @@ def _check_seat_can_be_restored(
     return None
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.OfficerCarriedOver: decide_officer_carried_over,
         b.OfficerRecognised: decide_officer_recognised,

@@ -4,14 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime
-from typing import TYPE_CHECKING
 
 from thidua.deciding.name_changes import NameChange, title_names, unit_names
-from thidua.deciding.registry import members_since, regulation_in_force
+from thidua.deciding.registry import Frame, Registry, members_since, regulation_in_force
 from thidua.deciding.same_name import name_identity
-
-if TYPE_CHECKING:
-    from thidua.deciding.registry import Frame, Registry
 
 _Names = Mapping[str, frozenset[str]]
 

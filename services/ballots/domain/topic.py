@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from thidua_server.rules import topic
 from thidua_server.rules.topic import DataT
-
-if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.event_context import EventContext
+lazy from services.ballots.domain.state import Cycle
 
 Topic: TypeAlias = topic.Topic["Cycle", "EventContext", DataT]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.ballots.domain.event_context import EventContext, check_scoring_closed
 from services.ballots.domain.nominations.eligibility_rules import is_eligible_by_facts
@@ -24,11 +24,9 @@ from thidua.deciding.rule_versions import OWN_COUNT_RETYPED_SINCE, TAKEN_NAME_NO
 from thidua.deciding.steps import StepKey, Steps, removed_key, step_key, with_step
 from thidua.deciding.typing_errors import STATEMENT_LASTS
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.recheck.circumstances import ResultKey
-    from services.ballots.domain.state import Cycle
-    from thidua.contracts.base import Deadline
+lazy from services.ballots.domain.recheck.circumstances import ResultKey
+lazy from services.ballots.domain.state import Cycle
+lazy from thidua.contracts.base import Deadline
 
 _DATED: Final = (
     u.ParticipationRegistered,
@@ -213,7 +211,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, typing_errors=kept)
 
 
-TOPIC: Final = Topic[b.TypingErrorConfirmed](
+TOPIC: Final[Topic[b.TypingErrorConfirmed]] = Topic[b.TypingErrorConfirmed](
     rules={b.TypingErrorConfirmed: decide_typing_error_confirmed},
     evolve=_evolve,
     follows=(

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Final, Literal
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime
+from typing import Final, Literal
 
 from services.ballots.domain.secret_ballots.drafting import voting_round_number
 from services.ballots.domain.secret_ballots.progress import trustees_awaited_for_key
@@ -19,20 +21,13 @@ from services.ballots.page.setup import (
     VoteStatus,
 )
 from thidua.clock import local_day
-from thidua.deciding.registry import Frame, name_on, regulation_in_force
-from thidua.deciding.state import registry_of
+from thidua.deciding.registry import Frame, Key, Registry, name_on, regulation_in_force
+from thidua.deciding.state import Folded, registry_of
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import trustees_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from datetime import date, datetime
-
-    from services.ballots.domain.secret_ballots.elections import Election
-    from services.ballots.domain.state import Cycle
-    from services.ballots.domain.voting.ballot import Ballot
-    from thidua.deciding.registry import Key, Registry
-    from thidua.deciding.state import Folded
+lazy from services.ballots.domain.secret_ballots.elections import Election
+lazy from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.voting.ballot import Ballot
 
 _OPEN_STATE: Final = "open"
 _OFFICE_LABELS: Final = {

@@ -2,28 +2,22 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from collections.abc import Callable
+from typing import Annotated, Any
 
 from pydantic import Field
+lazy from faststream.asgi.types import ASGIApp
 
 from services.ballots.page.queries import find_progress, find_running_ballots, find_setup, find_vote
-from services.ballots.page.site import page_routes, respond_without_loading_state
+from services.ballots.page.site import ResponseRunner, page_routes, respond_without_loading_state
 from services.common.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.common.access.readers import KeyDirectory
 from services.common.access.settings import AccessSettings
 from thidua.clock import WallClock
-from thidua.deciding.log_index import datetime_from_ms
+from thidua.deciding.log_index import ServiceState, datetime_from_ms
 from thidua_server.service.app import ServiceSettings
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from faststream.asgi.types import ASGIApp
-
-    from services.ballots.domain.state import Cycle
-    from services.ballots.page.site import ResponseRunner
-    from thidua.deciding.log_index import ServiceState
-    from thidua_server.service.loop import DecisionLoop
+lazy from services.ballots.domain.state import Cycle
+lazy from thidua_server.service.loop import DecisionLoop
 
 
 class BallotsSettings(ServiceSettings, AccessSettings):

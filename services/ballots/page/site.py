@@ -5,23 +5,19 @@ from __future__ import annotations
 import json
 import re
 from base64 import b64encode
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from hashlib import sha256
 from io import BytesIO
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from typing import Any, Final, TypeAlias
 from urllib.parse import parse_qs
 
 from faststream.asgi import AsgiResponse
+lazy from faststream.asgi.types import ASGIApp, Receive, Scope, Send
 
 from thidua.refusals import Code, problem
 from thidua_server import browser
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from faststream.asgi.types import ASGIApp, Receive, Scope, Send
 
 STATIC: Final = Path(__file__).parent / "static"
 ROOT: Final = "/bo-phieu"

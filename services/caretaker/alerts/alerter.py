@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Final
 
 import structlog
 from pydantic import TypeAdapter, ValidationError
@@ -28,14 +30,8 @@ from services.caretaker.alerts.rules import (
 from services.common.installation.suggestions import DIRECT, Installation
 from services.notifications.back_off import retry_delay
 from thidua.atomic_files import write_whole
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.caretaker.alerts.settings import AlertFile
-    from services.caretaker.health.problems import Problem
+lazy from services.caretaker.alerts.settings import AlertFile
+lazy from services.caretaker.health.problems import Problem
 
 log = structlog.get_logger(__name__)
 

@@ -4,27 +4,33 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, wait
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING
+lazy import ssl
 
-from services.notifications.smtp import MOST_COPIES, Mail, ReplyAwaitedError, UnconfirmedError
-from services.notifications.webhook import TIMEOUT_SECONDS, WebhookError, new_client, send_webhook
+lazy from pydantic import SecretStr
+
+from services.notifications.smtp import (
+    MOST_COPIES,
+    Mail,
+    ReplyAwaitedError,
+    SmtpSender,
+    UnconfirmedError,
+)
+from services.notifications.webhook import (
+    TIMEOUT_SECONDS,
+    Target,
+    WebhookError,
+    new_client,
+    send_webhook,
+)
 from thidua.errors import SettingsError, ThiduaError
 from thidua.language import both, message_of
 from thidua.network import failure_reason
-
-if TYPE_CHECKING:
-    import ssl
-    from collections.abc import Awaitable, Callable
-
-    from pydantic import SecretStr
-
-    from services.caretaker.alerts.message import AlertMessage
-    from services.caretaker.alerts.settings import AlertSettings
-    from services.notifications.smtp import SmtpSender
-    from services.notifications.webhook import Target
+lazy from services.caretaker.alerts.message import AlertMessage
+lazy from services.caretaker.alerts.settings import AlertSettings
 
 
 @dataclass(frozen=True, slots=True)

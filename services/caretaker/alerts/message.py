@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from typing import Final
 
 from services.common.installation.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.clock import LOCAL, format_instant
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
-    from services.caretaker.alerts.rules import Alert, Incident, Incidents
+lazy from services.caretaker.alerts.rules import Alert, Incident, Incidents
 
 _HEADLINES: Final = {
     "problem": "CẦN XỬ LÝ / NEEDS ATTENTION",

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from services.caretaker.health.problems import Problem
+lazy from services.caretaker.health.problems import Problem
 
 
 @dataclass(frozen=True, slots=True)

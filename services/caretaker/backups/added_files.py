@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Final
+from pathlib import Path, PurePath
+from typing import Final
 
 from thidua.file_presence import is_file, walk
-
-if TYPE_CHECKING:
-    from pathlib import Path, PurePath
 
 _PATTERNS: Final = (
     # Linux, at the top of a volume

@@ -7,16 +7,20 @@ import fcntl
 import hashlib
 import os
 import shutil
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final, Self
+from types import TracebackType
+from typing import Final, Self
 
 from services.caretaker.backups.manifest import (
     CHUNK_BYTES,
     MANIFEST,
     SUM,
+    KeysManifest,
+    Manifest,
     ManifestFile,
     checksum_file_content,
     size_and_sha256,
@@ -25,12 +29,6 @@ from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError, RetryError, StopError
 from thidua.file_presence import exists
 from thidua.language import both, concat, english
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from types import TracebackType
-
-    from services.caretaker.backups.manifest import KeysManifest, Manifest
 
 FOLDER: Final = 0o700
 FILE: Final = 0o600

@@ -12,10 +12,12 @@ from __future__ import annotations
 import hashlib
 import shutil
 import time
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -25,6 +27,8 @@ from services.caretaker.backups.history import LogEnd
 from services.caretaker.backups.manifest import (
     MANIFEST,
     InvalidBackupError,
+    Manifest,
+    ManifestFile,
     check_files,
     check_paths,
     parse_manifest,
@@ -32,22 +36,19 @@ from services.caretaker.backups.manifest import (
     size_and_sha256,
 )
 from services.caretaker.backups.marker import extra_marker_path, is_replayed
-from services.caretaker.backups.retention import oldest_first, parse_backup_names
+from services.caretaker.backups.retention import BackupName, oldest_first, parse_backup_names
 from services.caretaker.backups.rotation import KEPT_EXTRAS, ExtraSummary
 from services.common.installation.suggestions import operator_command
 from thidua.errors import RejectError, RetryError
 from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-from thidua_server.service.bucket import Bucket, BucketRefusedError, BucketUnavailableError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import Manifest, ManifestFile
-    from services.caretaker.backups.retention import BackupName
-    from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.bucket import (
+    Bucket,
+    BucketAddress,
+    BucketRefusedError,
+    BucketUnavailableError,
+)
 
 READ_SECONDS: Final = 120
 RECHECK_DAYS: Final = 7

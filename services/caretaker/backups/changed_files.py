@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.caretaker.backups.evidence_copy import CONTENTS
-from services.caretaker.backups.manifest import MANIFEST, read_manifest, size_and_sha256
+from services.caretaker.backups.manifest import (
+    MANIFEST,
+    ManifestFile,
+    read_manifest,
+    size_and_sha256,
+)
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import ManifestFile
 
 type _Version = tuple[str, int, int]
 

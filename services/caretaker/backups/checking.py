@@ -7,9 +7,10 @@ refuse an event.
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterable
 from dataclasses import dataclass
 from itertools import islice
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.caretaker.backups.create import read_model_schemas
 from services.caretaker.backups.evidence_copy import (
@@ -38,12 +39,7 @@ from thidua.audit.verifying import Progress
 from thidua.language import both, english, message_of
 from thidua.log import EntryError
 from thidua.tlog.tiles import read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable
-    from pathlib import Path
-
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 
 @dataclass(frozen=True, slots=True)

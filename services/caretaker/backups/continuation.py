@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterable, Mapping
 from itertools import chain
-from typing import TYPE_CHECKING
+from pathlib import Path
 
-from services.caretaker.backups.checking import check_evidence
+from services.caretaker.backups.checking import VerifiedBackup, check_evidence
 from services.caretaker.backups.evidence_copy import (
     NOT_FOUND,
     evidence_recorded_as_stored,
@@ -29,17 +30,10 @@ from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import ThiduaError
 from thidua.language import message_of
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.signing import VerifyingKey, parse_jws
 from thidua.tlog.tiles import read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Mapping
-    from pathlib import Path
-
-    from services.caretaker.backups.checking import VerifiedBackup
-    from thidua.log import Entry
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 
 def describe_replay(name: str, verified: VerifiedBackup) -> Replayed:

@@ -18,13 +18,16 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
+from datetime import datetime
 from importlib.metadata import version
 from itertools import chain
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from sqlalchemy.exc import SQLAlchemyError
+lazy from sqlalchemy import Engine
 
 from services.archive.restores import FILE as RESTORES
 from services.archive.restores import read_unannounced_restores
@@ -67,25 +70,17 @@ from thidua.errors import RejectError, StopError
 from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.addresses import read_address
-from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
+from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
 from thidua.tlog.tiles import (
     CHECKPOINT,
     TileFolder,
     read_inside,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-    from datetime import datetime
-
-    from sqlalchemy import Engine
-
-    from services.caretaker.backups.replayed import Replayed
-    from services.common.access.mode import Mode
-    from services.door.evidence.bucket import BucketStore
-    from thidua.tlog.notes import Checkpoint
-    from thidua.tlog.policy import Policy
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from services.caretaker.backups.replayed import Replayed
+lazy from services.common.access.mode import Mode
+lazy from services.door.evidence.bucket import BucketStore
+lazy from thidua.tlog.policy import Policy
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 SUBSCRIPTIONS: Final = "notifications/subscriptions.json"
 CONFIGURATION: Final = "configuration"

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import json
-from contextlib import nullcontext
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterable, Iterator
+from contextlib import AbstractContextManager, nullcontext
+from pathlib import Path
+from typing import Final, NamedTuple
 
 from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deletion_lock
 from thidua.contracts import wire_names
@@ -13,14 +15,8 @@ from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
 from thidua.file_presence import exists, glob, is_dir, is_file, walk
 from thidua.language import both, concat
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from contextlib import AbstractContextManager
-    from pathlib import Path
-
-    from services.caretaker.backups.atomic_folder import AtomicFolderWriter
-    from services.door.evidence.bucket import BucketStore
+lazy from services.caretaker.backups.atomic_folder import AtomicFolderWriter
+lazy from services.door.evidence.bucket import BucketStore
 
 EVIDENCE: Final = "evidence"
 CONTENTS: Final = f"{EVIDENCE}/files/"

@@ -3,15 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Self
+from pathlib import Path
+from typing import Self
 
-from services.caretaker.backups.manifest import ARCHIVE
+from services.caretaker.backups.manifest import ARCHIVE, Manifest
 from thidua.tlog.tiles import TileFolder
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import Manifest
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,8 +5,9 @@ from __future__ import annotations
 import hashlib
 import re
 import stat
+from collections.abc import Container, Iterable, Iterator
 from pathlib import Path, PurePosixPath
-from typing import TYPE_CHECKING, Annotated, Final, Literal
+from typing import Annotated, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
@@ -17,9 +18,6 @@ from thidua.language import both, concat, english, join
 from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Iterator
 
 ARCHIVE: Final = "archive"
 MANIFEST: Final = "manifest.json"

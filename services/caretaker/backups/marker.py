@@ -7,19 +7,15 @@ also the only sign of its kind: release 0.11.0 refuses any addition to a manifes
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from pathlib import Path
+from typing import Final
 
 from services.caretaker.health.backup_marker import FILE, BackupMarker, Proof, read_marker
 from thidua.atomic_files import write_whole
 from thidua.clock import format_instant
 from thidua.file_presence import exists
-
-if TYPE_CHECKING:
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import Manifest
-
+lazy from services.caretaker.backups.manifest import Manifest
 
 EXTRA_SUFFIX: Final = ".extra.json"
 

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import sqlite3
 import weakref
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from thidua.contracts.envelope import read_accepted_envelope
 from thidua.deciding.genesis import BY as GENESIS
@@ -13,12 +14,8 @@ from thidua.deciding.log_index import id_key, judged_by, recorded_event
 from thidua.deciding.state import touched
 from thidua.signing import parse_jws
 from thidua.temporary import TemporaryFileError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.log import Entry
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.log import Entry
 
 MOST_RECEIPTS: Final = 1000
 _SHARD_LENGTH: Final = 3

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from collections.abc import Iterable
+from typing import Annotated, Any, Final
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
@@ -11,11 +12,7 @@ from thidua.contracts import SERVICES
 from thidua.errors import LogCorruptError
 from thidua.log.names import parse_stream_id
 from thidua_server.redis_log.stray_entries import is_stray
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 FILE: Final = "redis.json"
 Id = Annotated[str, Field(pattern=r"^[0-9]{1,20}-[0-9]{1,20}$")]

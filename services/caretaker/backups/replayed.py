@@ -3,22 +3,23 @@
 from __future__ import annotations
 
 import hashlib
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Final
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
 from services.caretaker.backups.evidence_copy import StoredEvidence
 from services.caretaker.backups.history import LogEnd
-from services.caretaker.backups.manifest import ARCHIVE, ManifestFile, ManifestFingerprints
+from services.caretaker.backups.manifest import (
+    ARCHIVE,
+    Manifest,
+    ManifestFile,
+    ManifestFingerprints,
+)
 from thidua.atomic_files import write_whole
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.tiles import TILES
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import Manifest
 
 FILE: Final = "replayed.json"
 

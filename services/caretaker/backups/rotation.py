@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Protocol
+from datetime import datetime
+from typing import Final, Protocol
 
-from services.caretaker.backups.history import LogEnd
-from services.caretaker.backups.retention import oldest_first
+from services.caretaker.backups.history import History, LogEnd
+from services.caretaker.backups.retention import BackupName, ExpiryTime, Retention, oldest_first
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
-    from services.caretaker.backups.history import History
-    from services.caretaker.backups.manifest import Manifest
-    from services.caretaker.backups.retention import BackupName, ExpiryTime, Retention
+lazy from services.caretaker.backups.manifest import Manifest
 
 KEPT_EXTRAS: Final = 3
 

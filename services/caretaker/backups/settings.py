@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pydantic import SecretStr
+lazy from sqlalchemy import Engine
 
 from services.common.access.mode import Mode, read_mode
 from services.common.database_url import parse_database_url
 from services.door.evidence.settings import EvidenceStoreSettings
 from services.reporting.engine.database import open_engine
 from thidua.file_presence import exists
-
-if TYPE_CHECKING:
-    from sqlalchemy import Engine
 
 
 class BackupSettings(EvidenceStoreSettings):

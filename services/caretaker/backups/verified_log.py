@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Self
+from typing import Final, Self
 
 from services.archive.restores import Restore
 from services.ballots.domain import JUDGE as BALLOTS
@@ -14,7 +15,7 @@ from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
-from thidua.audit.rejudging import Rejudging
+from thidua.audit.rejudging import Missing, Rejudging
 from thidua.audit.verifying import Progress, policy_in
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
@@ -25,22 +26,15 @@ from thidua.deciding.service_keys import find_service_kid
 from thidua.errors import StopError, ThiduaError
 from thidua.file_presence import exists, glob
 from thidua.language import Message, both, concat, english
-from thidua.log import read_entry, write_recorded
+from thidua.log import Entry, read_entry, write_recorded
 from thidua.signing import SigningKey, sign
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, check_levels, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.audit.rejudging import Missing
-    from thidua.contracts import Event
-    from thidua.deciding.registry import Key
-    from thidua.log import Entry
-    from thidua.tlog.policy import Policy
+lazy from thidua.contracts import Event
+lazy from thidua.deciding.registry import Key
 
 PUBLIC: Final = "archive"
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from redis.exceptions import NoPermissionError, ReadOnlyError
+lazy from sqlalchemy import Engine
 
 from services.caretaker.backups.atomic_folder import INDEPENDENT, DiskUse
 from services.caretaker.backups.create import (
@@ -22,15 +23,9 @@ from thidua.language import both
 from thidua.log import Names
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client, wait_for_redis
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-
-    from sqlalchemy import Engine
-
-    from services.caretaker.backups.manifest import Manifest
-    from services.caretaker.backups.replayed import Replayed
-    from thidua.tlog.policy import Policy
+lazy from services.caretaker.backups.manifest import Manifest
+lazy from services.caretaker.backups.replayed import Replayed
+lazy from thidua.tlog.policy import Policy
 
 _NOT_RECORDED = both(
     "Redis không ghi nhận bản sao lưu, sổ không tự cắt được.",

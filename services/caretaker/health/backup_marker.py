@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import hashlib
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final, Literal
+from pathlib import Path
+from typing import Final, Literal
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
 from thidua.file_presence import may_exist
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
 
 FILE: Final = "last-backup.json"
 

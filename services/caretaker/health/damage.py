@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from services.common.installation.suggestions import FOLDER, with_commands
+from services.common.installation.suggestions import FOLDER, Installation, with_commands
 from thidua.errors import StopError
 from thidua.file_presence import may_exist
 from thidua.language import both, concat, join
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from services.common.installation.suggestions import Installation
 
 DAMAGED: Final = "damaged"
 """The folder that keeps the files that a repair has replaced."""

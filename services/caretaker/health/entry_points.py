@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import ssl
+from collections.abc import Mapping
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException, HTTPSConnection
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from urllib.parse import urlsplit
 
-from cryptography.x509 import SubjectAlternativeName, load_der_x509_certificate
+from cryptography.x509 import Certificate, SubjectAlternativeName, load_der_x509_certificate
 
 from services.caretaker.health.assessment import EntryPointStatus
 from thidua.clock import WallClock
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from cryptography.x509 import Certificate
 
 SITE_NAME: Final = "site"
 SITE: Final = {SITE_NAME: "http://site:8080"}

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from services.common.installation.suggestions import operator_command
 from thidua.deciding.judge_versions import NEWEST
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def outdated_judge_warnings(version: int) -> Iterator[str]:

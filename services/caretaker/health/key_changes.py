@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.caretaker.health.problems import Problem
 from thidua.clock import LOCAL
 from thidua.language import both, fill
 from thidua_server.service.key_label import UNNAMED_KEY
-
-if TYPE_CHECKING:
-    from services.caretaker.health.assessment import HealthSnapshot
+lazy from services.caretaker.health.assessment import HealthSnapshot
 
 RECENT: Final = timedelta(days=7)
 _METRIC: Final = "thidua_authority_key_change_timestamp_seconds"

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from services.common.installation.retired_secrets import TASK
 from services.common.installation.suggestions import Suggestion, with_commands
 from thidua.language import both, concat
 from thidua.words.plurals import format_count
 from thidua_server.service.key_label import key_label
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.caretaker.health.assessment import HealthSnapshot
+lazy from services.caretaker.health.assessment import HealthSnapshot
 
 
 def key_warnings(snapshot: HealthSnapshot) -> Iterator[str]:

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 import typer
@@ -25,9 +25,10 @@ from services.caretaker.health.assessment import (
     PROCESSES,
     Backup,
     CaretakerStatus,
+    Figures,
     HealthSnapshot,
 )
-from services.caretaker.health.backup_marker import as_checked, read_marker
+from services.caretaker.health.backup_marker import BackupMarker, as_checked, read_marker
 from services.caretaker.health.entry_points import (
     DEFAULT_DOMAIN,
     SITE_NAME,
@@ -39,10 +40,6 @@ from services.common.installation.suggestions import DIRECT, Installation
 from thidua.clock import WallClock, parse_instant, to_ms
 from thidua.language import Language, both, concat
 from thidua_server.service.embedded_redis import LOOPBACK
-
-if TYPE_CHECKING:
-    from services.caretaker.health.assessment import Figures
-    from services.caretaker.health.backup_marker import BackupMarker
 
 PORTS: Final = {
     "door": 8081,

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 from urllib.parse import unquote
 
 from starlette.requests import cookie_parser
 
 from thidua.client.access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 ACCESS_COOKIE: Final = "thidua_access"
 CLIENT_TOKEN_COOKIE: Final = "thidua_client"  # noqa: S105 - a name

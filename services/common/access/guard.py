@@ -6,12 +6,12 @@ from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from typing import Any, Final, TypeAlias
 from urllib.parse import parse_qsl
 
 from starlette.datastructures import Headers, MutableHeaders
 from starlette.responses import JSONResponse, Response
-from starlette.types import Scope
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from services.common.access.credentials import CURRENT, Credentials, read_credentials
 from services.common.access.policy import AccessLevel, required_level
@@ -19,12 +19,8 @@ from services.common.access.readers import AccessDenial, KeyDirectory, Reader, i
 from thidua.client.access import CHALLENGE
 from thidua.clock import WallClock
 from thidua.refusals import Code, problem
-
-if TYPE_CHECKING:
-    from starlette.types import ASGIApp, Message, Receive, Send
-
-    from services.common.access.publisher_tokens import TokenDigests
-    from services.common.access.settings import AccessSettings
+lazy from services.common.access.publisher_tokens import TokenDigests
+lazy from services.common.access.settings import AccessSettings
 
 DirectorySource: TypeAlias = Callable[[], Awaitable[KeyDirectory | None]]
 """A function that returns a process's current view of the registries, or ``None`` if it has none yet."""

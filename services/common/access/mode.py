@@ -7,15 +7,13 @@ Settings, backups and copies of the keys can close a log to outsiders, but only 
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
+from pathlib import Path
+from typing import Final, Literal, NamedTuple, TypeAlias
 
 from thidua.errors import SettingsError
 from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.operating_system import sync_folder
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 ACCESS: Final = "THIDUA_ACCESS"
 ACCESS_FILE: Final = "access"

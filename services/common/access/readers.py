@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from datetime import date, datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from pydantic import ValidationError
 
-from services.common.access.publisher_tokens import is_publisher_token_missing
+from services.common.access.publisher_tokens import TokenDigests, is_publisher_token_missing
 from thidua.client.access import (
     MAX_SESSION_SECONDS,
     READ_TOKEN_PREFIX,
@@ -21,14 +23,8 @@ from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import VerifyingKey, parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from datetime import date, datetime
-
-    from services.common.access.credentials import Credentials
-    from services.common.access.publisher_tokens import TokenDigests
-    from thidua.deciding.registry import Key, Registry
+lazy from services.common.access.credentials import Credentials
+lazy from thidua.deciding.registry import Key, Registry
 
 _SKEW_SECONDS: Final = 300
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pydantic import SecretStr
 
@@ -11,9 +11,6 @@ from services.common.access.mode import ACCESS, Mode, parse_mode
 from services.common.access.publisher_tokens import TokenDigests, read_tokens
 from thidua.errors import SettingsError
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def configured_mode(environment: Mapping[str, str]) -> Mode | None:

@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import hashlib
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.common.access.readers import AccessDenial, check_office_key
-from thidua.client.evidence import MOST_SECONDS
+from thidua.client.evidence import (
+    MOST_SECONDS,
+    DownloadStatement,
+    RequestStatement,
+    UploadStatement,
+)
 from thidua.errors import SignatureError
 from thidua.refusals import Code
-from thidua.signing import VerifyingKey
-
-if TYPE_CHECKING:
-    from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement
-    from thidua.deciding.registry import Key
-    from thidua.signing import ParsedJws
+from thidua.signing import ParsedJws, VerifyingKey
+lazy from thidua.deciding.registry import Key
 
 _SKEW_SECONDS: Final = 300
 """The allowed clock skew in seconds. Publishers' clocks can be wrong, and the log sets its own time."""

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 from urllib.parse import quote
 
 from services.common.installation.home_folder import load_or_create_key
@@ -13,9 +14,6 @@ from thidua.errors import MalformedError
 from thidua.file_presence import exists
 from thidua.operating_system import sync_folder
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 FORMER_KEYS: Final = "door-former-keys.txt"
 """The public keys that ``door.pem`` held before. They tie a new key to backups that were made before it was registered."""

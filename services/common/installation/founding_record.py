@@ -10,7 +10,8 @@ import json
 import re
 import secrets
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from thidua.errors import RejectError
@@ -21,9 +22,6 @@ from thidua.signing import SigningKey
 from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.notes import NoteKey, NoteSigner
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 FOLDER_CONFIRMATION: Final = "backup-mount.json"
 """The file beside the record that describes this machine's backup folder."""

@@ -6,16 +6,14 @@ import hashlib
 import hmac
 import os
 import re
+from collections.abc import Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 from urllib.parse import quote, unquote
 
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE, ORIGIN_FILE
 from thidua.file_presence import glob, is_dir, is_file
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
 
 DIGESTS_FILE: Final = "key_digests"
 _NOT_SUPPLIED: Final = re.compile(

@@ -10,17 +10,15 @@ from __future__ import annotations
 import os
 import threading
 import time
+from collections.abc import Callable
 from concurrent import futures
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.common.installation.suggestions import restart_after_mounting
 from thidua.errors import RetryError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 ANSWER_SECONDS: Final = 20.0
 """Long enough for a NAS to wake its disks."""

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, Self
+from pathlib import Path
+from typing import Final, Self
 
 from pydantic import BaseModel, ValidationError
 
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 RECOVERY_MARK: Final = "unfinished-recovery.json"
 """The mark of ``thidua recover``, whose steps go on after its restore."""

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+from typing import Any, Final
 
 from redis.exceptions import RedisError
 
@@ -15,11 +17,6 @@ from thidua_server.service.settings import Settings
 from thidua_server.service.store_faults import StoreFault, fault_of
 from thidua_server.service.stream_reader import new_client
 from thidua_server.service.whole_log import WholeLog, whole_log
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-    from pathlib import Path
-
 
 ANSWER_SECONDS: Final = 5.0
 """The timeout for a server that does not respond."""

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import hashlib
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final, Self
+from pathlib import Path
+from typing import Final, Self
 from urllib.parse import urlsplit
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, ValidationError
@@ -13,10 +14,6 @@ from thidua.atomic_files import write_whole
 from thidua.file_presence import glob
 from thidua.language import both
 from thidua.ownership import copy_owner
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
 
 RETIRED_FILE: Final = "retired-secrets.json"
 TASK: Final = both(

@@ -7,13 +7,11 @@ files are hard links, so an edit of a secret reaches the containers without copy
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.common.access.mode import ACCESS_FILE
 from thidua.file_presence import exists
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 MOUNTS: Final = "mounts"
 ORIGIN_FILE: Final = "origin"

@@ -5,15 +5,13 @@ from __future__ import annotations
 import os
 import shlex
 import sys
+from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Self
+from typing import Final, Self
 
 from thidua.language import Bilingual, Message, both, join
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 FOLDER: Final = "FOLDER"
 """Stands for a folder that only the operator can choose. The commands refuse it, and ``PLACE``, unless it is replaced."""

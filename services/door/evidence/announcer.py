@@ -16,10 +16,12 @@ import asyncio
 import fcntl
 import json
 import os
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Final, Literal
+from pathlib import Path
+from typing import Any, Final, Literal
 
 import structlog
 
@@ -27,10 +29,10 @@ from services.common.failing_items import FailingItems
 from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from services.door.evidence.citations import FileCitationIndex
 from services.door.evidence.recheck import PdfRecheckRequest, PdfRecheckResult
-from services.door.evidence.store import StoreFullError, StoreUnavailableError
+from services.door.evidence.store import FileUsageRecord, StoreFullError, StoreUnavailableError
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms, to_ms
-from thidua.contracts import event_of, taken_by
+from thidua.contracts import EventData, event_of, taken_by
 from thidua.contracts.base import EvidenceV2
 from thidua.contracts.units import (
     EvidenceChecked,
@@ -40,18 +42,10 @@ from thidua.contracts.units import (
 )
 from thidua.deciding.derived_events import derived_id
 from thidua.deciding.log_index import ChainHead, service_source
-from thidua.signing import header_of, parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from services.door.door import Door
-    from services.door.evidence.signatures import SignatureReader
-    from services.door.evidence.store import FileUsageRecord
-    from thidua.contracts import EventData
-    from thidua.log import Entry
-    from thidua.signing import SigningKey
+from thidua.signing import SigningKey, header_of, parse_jws
+lazy from services.door.door import Door
+lazy from services.door.evidence.signatures import SignatureReader
+lazy from thidua.log import Entry
 
 log = structlog.get_logger(__name__)
 

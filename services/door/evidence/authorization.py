@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from services.door.admission import NotAdmittedError
 from services.door.statements import verify_signed_request
@@ -13,14 +13,10 @@ from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.file_access import is_member_for_files
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.door.door import Door
-    from services.door.drafts import DraftStore
-    from services.door.evidence.announcer import EvidenceEventPublisher
-    from services.door.evidence.store import FileUsageRecord
+lazy from services.door.door import Door
+lazy from services.door.drafts import DraftStore
+lazy from services.door.evidence.announcer import EvidenceEventPublisher
+lazy from services.door.evidence.store import FileUsageRecord
 
 
 class EvidenceAuthorizer:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from tempfile import NamedTemporaryFile
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.door.evidence.store import (
     FileUsageRecord,
@@ -14,12 +15,7 @@ from services.door.evidence.store import (
     translate_disk_full,
     verified_chunks,
 )
-from thidua_server.service.bucket import Bucket, BucketUnavailableError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.bucket import Bucket, BucketAddress, BucketUnavailableError
 
 READ_SECONDS: Final = 15
 """A server may take this long to acknowledge a large file."""

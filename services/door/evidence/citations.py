@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.contracts.citations import cited_files_by_owner
 from thidua.deciding.log_index import recorded_event
 from thidua.signing import payload_of
 from thidua_server.rules.file_access import citation_reaches
-
-if TYPE_CHECKING:
-    from services.door.evidence.store import FileUsageRecord
-    from thidua.log import Entry
+lazy from services.door.evidence.store import FileUsageRecord
+lazy from thidua.log import Entry
 
 _MAY_CITE: Final = re.compile(rb"evidence|document|\\u00")
 """What a payload that cites a file contains, unless it escapes letters. Votes are thus skipped without parsing."""

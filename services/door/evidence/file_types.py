@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, BinaryIO, Final
+from pathlib import Path
+from typing import BinaryIO, Final
 
 from services.common.parser_runner import MEBIBYTE, ParserLimitError, ParserRunner
 from thidua.file_types import detect_office_file_type, detect_type
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _ZIP_PARSER: Final = ParserRunner(memory_bytes=48 * MEBIBYTE, cpu_seconds=5, wait_seconds=50)
 """A small runner of its own, so that uploads do not wait for the validation of a PDF."""

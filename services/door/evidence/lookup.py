@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from redis.exceptions import RedisError
 from starlette.concurrency import run_in_threadpool
 
-from services.door.evidence.store import StoreUnavailableError
-
-if TYPE_CHECKING:
-    from services.door.evidence.announcer import EvidenceEventPublisher
-    from services.door.evidence.storage_worker import StorageWorker
-    from services.door.evidence.store import FileUsageRecord
+from services.door.evidence.store import FileUsageRecord, StoreUnavailableError
+lazy from services.door.evidence.announcer import EvidenceEventPublisher
+lazy from services.door.evidence.storage_worker import StorageWorker
 
 _MAX_SINGLE_RELOADS: Final = 20
 """For more changed files than this, as at start-up, one listing of the store is cheaper."""

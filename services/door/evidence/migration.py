@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
-from services.door.evidence.store import SPOOL_FOLDER, StoreUnavailableError, copy_upload
+from services.door.evidence.store import (
+    SPOOL_FOLDER,
+    EvidenceStore,
+    FileUsageRecord,
+    FolderStore,
+    StoreUnavailableError,
+    copy_upload,
+)
 from thidua_server.service.bucket import BucketUnavailableError
-from thidua_server.service.commit_point import CommitPointError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.door.evidence.store import EvidenceStore, FileUsageRecord, FolderStore
-    from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.commit_point import CommitPoint, CommitPointError
 
 
 class MigratingStore:

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable
+from datetime import datetime
+from typing import Final
 
-from asn1crypto.x509 import Name
-from cryptography.x509 import load_pem_x509_crl
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from asn1crypto.x509 import Certificate
-    from cryptography.x509 import CertificateRevocationList
+from asn1crypto.x509 import Certificate, Name
+from cryptography.x509 import CertificateRevocationList, load_pem_x509_crl
 
 _BEGIN: Final = b"-----BEGIN X509 CRL-----"
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import structlog
 from fastapi import APIRouter, Header, Path, Request, Response
@@ -25,6 +26,7 @@ from services.door.evidence.spool import UploadSpool
 from services.door.evidence.storage_worker import StorageWorker
 from services.door.evidence.store import (
     SPOOL_FOLDER,
+    FileUsageRecord,
     StoreFullError,
     StoreUnavailableError,
     upload_id,
@@ -34,14 +36,9 @@ from services.door.responses import busy_error, error_response
 from thidua.clock import WallClock
 from thidua.refusals import Code
 from thidua_server.service.background import BackgroundTask
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine
-
-    from services.door.door import Door
-    from services.door.drafts import DraftStore
-    from services.door.evidence.settings import EvidenceSettings
-    from services.door.evidence.store import FileUsageRecord
+lazy from services.door.door import Door
+lazy from services.door.drafts import DraftStore
+lazy from services.door.evidence.settings import EvidenceSettings
 
 log = structlog.get_logger(__name__)
 

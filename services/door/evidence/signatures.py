@@ -2,22 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Generator
+from datetime import datetime
+from pathlib import Path
 from tempfile import TemporaryFile
-from typing import TYPE_CHECKING, Any, BinaryIO, Final, NamedTuple
+from typing import Any, BinaryIO, Final, NamedTuple
 
 import structlog
 
 from services.common.parser_runner import PARSERS, ParserFailedError, ParserLimitError
-from services.door.evidence.store import StoreDamagedError, translate_disk_full
+from services.door.evidence.store import (
+    EvidenceStore,
+    FileUsageRecord,
+    StoreDamagedError,
+    translate_disk_full,
+)
 from thidua.clock import from_ms
 from thidua.contracts.units import SignatureCheck
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.door.evidence.store import EvidenceStore, FileUsageRecord
 
 log = structlog.get_logger(__name__)
 

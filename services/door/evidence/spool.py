@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, BinaryIO, Final, Literal
+from typing import BinaryIO, Final, Literal
 
 from services.common.parser_runner import ParserLimitError
 from services.door.admission import NotAdmittedError
@@ -25,13 +25,10 @@ from services.door.evidence.store import (
     upload_id,
 )
 from thidua.atomic_files import replacing
-from thidua.client.evidence import sha256_of
+from thidua.client.evidence import UploadStatement, sha256_of
 from thidua.file_types import extension_matches
 from thidua.operating_system import sync_folder
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from thidua.client.evidence import UploadStatement
 
 State = Literal["uploading", "scanning", "stored", "refused"]
 _HASH_PREFIX_LENGTH: Final = 16

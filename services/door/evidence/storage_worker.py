@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Iterator
 from contextlib import contextmanager
 from operator import attrgetter
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
 
@@ -16,10 +17,12 @@ from services.door.evidence.file_types import detect_file_type
 from services.door.evidence.migration import MigratingStore
 from services.door.evidence.scanning import (
     NoScanResultError,
+    Scan,
     ScannerUnavailableError,
     TooLargeToScanError,
 )
 from services.door.evidence.store import (
+    EvidenceStore,
     FileUsageRecord,
     StoreDamagedError,
     StoreFullError,
@@ -28,13 +31,7 @@ from services.door.evidence.store import (
     store_upload,
 )
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.door.evidence.scanning import Scan
-    from services.door.evidence.spool import Upload, UploadSpool
-    from services.door.evidence.store import EvidenceStore
+lazy from services.door.evidence.spool import Upload, UploadSpool
 
 log = structlog.get_logger(__name__)
 

@@ -13,11 +13,12 @@ import fcntl
 import hashlib
 import json
 import os
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from tempfile import NamedTemporaryFile
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
 
 from thidua.atomic_files import replacing
 from thidua.client.evidence import pieces, sha256_of
@@ -25,9 +26,6 @@ from thidua.errors import RetryError, StopError
 from thidua.file_presence import exists, glob
 from thidua.file_types import EXTENSIONS
 from thidua.operating_system import sync_folder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 SPOOL_FOLDER: Final = "uploads"
 DISK_FULL_ERRNOS: Final = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}

@@ -4,27 +4,21 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import AsyncIterator
+from typing import Any, BinaryIO, Final
 
 from services.door.admission import NotAdmittedError
-from services.door.evidence.store import upload_id
+from services.door.evidence.store import FileUsageRecord, upload_id
 from services.door.responses import busy_error
-from thidua.client.evidence import CHUNK
+from thidua.client.evidence import CHUNK, UploadStatement
 from thidua.file_types import EXTENSIONS
 from thidua.refusals import Code, problem
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-    from typing import BinaryIO
-
-    from services.door.evidence.announcer import EvidenceEventPublisher
-    from services.door.evidence.settings import EvidenceSettings
-    from services.door.evidence.spool import Upload
-    from services.door.evidence.storage_worker import StorageWorker
-    from services.door.evidence.store import FileUsageRecord
-    from services.door.evidence.tus import Checksum
-    from thidua.client.evidence import UploadStatement
+lazy from services.door.evidence.announcer import EvidenceEventPublisher
+lazy from services.door.evidence.settings import EvidenceSettings
+lazy from services.door.evidence.spool import Upload
+lazy from services.door.evidence.storage_worker import StorageWorker
+lazy from services.door.evidence.tus import Checksum
 
 DAY_MS: Final = 86_400_000
 IDLE_SECONDS: Final = 30.0

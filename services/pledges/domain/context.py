@@ -5,16 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from thidua.clock import local_day
 from thidua.deciding import Refused, View, state_fault
 from thidua.deciding.registry import Frame, Registry, members_in_cycle_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.pledges.domain.state import Cycle
+lazy from services.pledges.domain.state import Cycle
 
 
 @dataclass(frozen=True, kw_only=True)

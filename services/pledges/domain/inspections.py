@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.pledges.domain.context import Context, SharedState, unknown_reference_refusal
 from services.pledges.domain.topic import Topic
@@ -17,9 +17,7 @@ from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.pledges.domain.state import Cycle
+lazy from services.pledges.domain.state import Cycle
 
 
 @dataclass(frozen=True)
@@ -227,7 +225,7 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         )
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         p.InspectionPlanned: decide_inspection_planned,
         p.InspectionRecorded: decide_inspection_recorded,

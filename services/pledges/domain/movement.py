@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.pledges.domain.context import (
     Context,
@@ -24,9 +24,7 @@ from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.corrections import unknown_item_refusal
-
-if TYPE_CHECKING:
-    from services.pledges.domain.state import Cycle
+lazy from services.pledges.domain.state import Cycle
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -169,7 +167,7 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         yield Offer(followed, subject, frozenset({"stage", "note"}))
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         p.MovementLaunched: decide_movement_launched,
         p.ExampleReported: decide_example_reported,

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from thidua_server.rules import topic
 from thidua_server.rules.topic import DataT
-
-if TYPE_CHECKING:
-    from services.pledges.domain.context import Context
-    from services.pledges.domain.state import Cycle
+lazy from services.pledges.domain.context import Context
+lazy from services.pledges.domain.state import Cycle
 
 Topic: TypeAlias = topic.Topic["Cycle", "Context", DataT]

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from pydantic import BaseModel, Field
+lazy from fastapi import FastAPI
 
 from services.common.access.openapi import declare_access_header
 from services.portal.core.rendering.errors import PROBLEM
 from services.reporting.engine.outdated_marks import OutdatedResult
 from services.reporting.projections.recording.records import Record
-
-if TYPE_CHECKING:
-    from fastapi import FastAPI
 
 
 class Answer[T](BaseModel):

@@ -6,17 +6,13 @@ Unlike ``getattr`` with a default, ``dict.get`` and ``model_copy``, these functi
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from thidua.contracts import CONTRACTS
+lazy from pydantic import BaseModel
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pydantic import BaseModel
-
-    from thidua.contracts import EventData
+from thidua.contracts import CONTRACTS, EventData
 
 
 class UnknownFieldError(Exception):

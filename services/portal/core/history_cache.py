@@ -4,17 +4,24 @@ from __future__ import annotations
 
 import threading
 from collections import OrderedDict
+from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import Query
+lazy from sqlalchemy import Engine
 
 from services.archive.pending_takedowns import PendingTakedowns, TakedownsPendingError
 from services.portal.core.sealed_entries import read_archived_entry_bytes
-from services.reporting.engine.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
+from services.reporting.engine.snapshot import (
+    NoReadModelsError,
+    PaperComparison,
+    ReadSnapshot,
+    read_snapshot,
+)
 from services.reporting.engine.withholding import TextMask, load_mask
 from services.reporting.projections.log.timeline import log_position_at_time
 from services.reporting.projections.takedowns import withheld_positions
@@ -22,14 +29,7 @@ from services.reporting.projector.as_of import read_models_as_of as built_as_of
 from services.reporting.projector.fingerprint import FingerprintCache
 from thidua.audit.log_position import MomentError, read_moment
 from thidua.errors import RejectError, RetryError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sqlalchemy import Engine
-
-    from services.archive.store import SealedLog
-    from services.reporting.engine.snapshot import PaperComparison
+lazy from services.archive.store import SealedLog
 
 MAX_CACHED: Final = 4
 MAX_REBUILT_ENTRIES: Final = 100_000

@@ -9,22 +9,18 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import json
+from collections.abc import Callable, Hashable
 from contextlib import suppress
 from contextvars import Context
 from dataclasses import dataclass, field
 from functools import cached_property
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Annotated, Any, Final, TypeAlias
+from typing import Annotated, Any, Final, TypeAlias
 
 from fastapi import Depends, Header, Query, Response
 
-from services.portal.core.log_watcher import MAX_WAIT_SECONDS
+from services.portal.core.log_watcher import MAX_WAIT_SECONDS, LogWatcher
 from services.portal.core.rendering.errors import TooManyWaitingError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable
-
-    from services.portal.core.log_watcher import LogWatcher
 
 LIVE: Final = "/truc-tiep"
 MAX_WAITING_PAGES: Final = 1000

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from sqlalchemy.exc import SQLAlchemyError
 
 from thidua.errors import ThiduaError
-
-if TYPE_CHECKING:
-    from services.archive.event_source import EventSource
+lazy from services.archive.event_source import EventSource
 
 MAX_WAIT_SECONDS: Final = 25
 """The longest wait of a request, which is below the 30 seconds after which many proxies give up."""

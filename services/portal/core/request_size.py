@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from fastapi import Request
+lazy from fastapi import Request
 
 
 def announced_size(request: Request) -> int:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -19,17 +21,12 @@ from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.queries.filed_papers import outdated_results_and_papers
 from services.reporting.queries.recording.record_summary import record_summary
 from thidua.clock import WallClock
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from datetime import datetime
-
-    from services.archive.store import SealedLog
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.live_parts import LiveParts
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.archive.store import SealedLog
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.live_parts import LiveParts
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 
 CYCLE_API: Final = "/cycles/{authority}/{cluster}/{year}"
 CYCLE_PAGE: Final = "/nam/{authority}/{cluster}/{year}"

@@ -7,7 +7,6 @@ import json
 from contextlib import suppress
 from dataclasses import dataclass
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.errors import RejectError
@@ -16,10 +15,8 @@ from thidua.signing import parse_jws
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.proofs import prove
-
-if TYPE_CHECKING:
-    from services.archive.store import SealedLog
-    from thidua.tlog.notes import Checkpoint
+lazy from services.archive.store import SealedLog
+lazy from thidua.tlog.notes import Checkpoint
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Sequence
+from typing import Any, Final
 
 from services.portal.importing.tables.cells import CellError, is_none_mark
 from services.portal.importing.tables.values import parse_periods
@@ -12,12 +13,8 @@ from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.source_cells import SourceCell, is_ticked
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.importing.tables.tables import Table
-    from services.portal.staff_honours.year_cells import YearReader
+lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.staff_honours.year_cells import YearReader
 
 _SPELLINGS: Final = words.CLASSES | dict.fromkeys(
     ("chua danh gia", "chua dg", "chua xep loai", "chua xl"), words.UNKNOWN

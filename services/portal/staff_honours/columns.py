@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.headers import (
     NUMBER,
@@ -23,13 +24,9 @@ from services.portal.staff_honours.spellings import (
 )
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from services.portal.importing.tables.tables import Table
-    from services.portal.staff_honours.title_names import TitleNames
-    from thidua.contracts.units import HonourRulesSetV2
+lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.staff_honours.title_names import TitleNames
+lazy from thidua.contracts.units import HonourRulesSetV2
 
 
 def _yearly(

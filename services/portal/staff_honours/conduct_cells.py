@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.values import parse_references, unknown_words
 from services.portal.staff_honours import columns
@@ -17,10 +17,8 @@ from services.portal.staff_honours.source_cells import (
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
-
-if TYPE_CHECKING:
-    from thidua.honours.records import Record
-    from thidua.words.years import YearKind
+lazy from thidua.honours.records import Record
+lazy from thidua.words.years import YearKind
 
 _DENIAL: Final = re.compile(
     r"(?:khong|chua)(?: tung)?(?: bi| co)?(?: xu ly| hinh thuc)? (?:k[yi] luat|kl|vi pham)|khong bi|chua co"

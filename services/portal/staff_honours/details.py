@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Mapping, Sequence
+from datetime import date
+from typing import Final, NamedTuple
 
 from services.portal.papers.layout.packing import xml_safe
 from services.portal.staff_honours.workbook import DETAILS_TITLE
@@ -12,13 +14,8 @@ from thidua.excel.cells import CellFaultError, day_of
 from thidua.text import display_date, display_number
 from thidua.words.codes import Word
 from thidua.words.years import SCHOOL
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from datetime import date
-
-    from services.portal.importing.tables.cells import Grid
-    from thidua.contracts.units import HonoursDecidedV2
+lazy from services.portal.importing.tables.cells import Grid
+lazy from thidua.contracts.units import HonoursDecidedV2
 
 _MAX_LENGTH: Final = 200
 LABELS: Final = {

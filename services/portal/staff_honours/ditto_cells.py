@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping, Sequence
+from typing import Final
 
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row
-    from services.portal.staff_honours.layout import Column
+lazy from services.portal.importing.tables.cells import Cell
+lazy from services.portal.importing.tables.tables import Row
+lazy from services.portal.staff_honours.layout import Column
 
 _LEFT: Final = "trai"
 _ABOVE: Final = "tren"

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence, Sized
+from datetime import date
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.field_names import with_fields
 from services.portal.papers.layout import blocks as a
@@ -33,20 +35,13 @@ from services.reporting.queries.registry.body_names import (
     submission_addressee,
 )
 from thidua.deciding.same_name import is_same_name, name_identity
-from thidua.honours.eligibility import Verdict
-from thidua.honours.evaluation import paid_titles, votes_needed
+from thidua.honours.eligibility import Check, Verdict
+from thidua.honours.evaluation import Row, paid_titles, votes_needed
 from thidua.text import display_number, document_date
 from thidua.words.codes import WORDS, Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence, Sized
-    from datetime import date
-
-    from services.portal.staff_honours.sitting import Sitting
-    from thidua.contracts.units import Honour
-    from thidua.honours.eligibility import Check
-    from thidua.honours.evaluation import Row
-    from thidua.honours.records import Record
+lazy from services.portal.staff_honours.sitting import Sitting
+lazy from thidua.contracts.units import Honour
+lazy from thidua.honours.records import Record
 
 _COUNCIL: Final = "Hội đồng Thi đua - Khen thưởng"
 _CLASSES: Final = list(WORDS["staff appraisal"])

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from services.portal.importing.pages.units import UNIT_WORD
 from services.portal.importing.tables.answers import table_key
@@ -22,13 +22,9 @@ from services.portal.staff_honours.conduct_cells import parse_discipline
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.importing.tables.captions import Caption
-    from services.portal.importing.tables.tables import Table
-    from services.portal.staff_honours.title_names import TitleNames
+lazy from services.portal.importing.tables.captions import Caption
+lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.staff_honours.title_names import TitleNames
 
 
 def add_implied_fields(tables: Sequence[Table], titles: TitleNames) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.portal.importing.tables.numbering import split_number
 from services.portal.importing.tables.values import (
@@ -27,10 +27,8 @@ from services.portal.staff_honours.year_cells import spell_out_years
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
-
-if TYPE_CHECKING:
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
+lazy from services.portal.importing.tables.account import Account
+lazy from services.portal.importing.tables.cells import Cell
 
 _MAX_INITIATIVES: Final = 20
 _MIN_NAME_WORDS: Final = 3

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.importing.tables.answers import column_property_key, table_key
 from services.portal.importing.tables.captions import periods_in
@@ -27,12 +28,8 @@ from services.portal.staff_honours import spellings as words
 from thidua.deciding.same_name import name_identity
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from services.portal.importing.tables.tables import Table
-    from thidua.words.years import YearKind
+lazy from services.portal.importing.tables.tables import Table
+lazy from thidua.words.years import YearKind
 
 MAX_PAST: Final = 11
 """The number of years that a choice of year offers."""

@@ -5,15 +5,16 @@ from __future__ import annotations
 import asyncio
 import json
 import secrets
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from importlib.resources import files
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
 
-from services.portal.core.desk.request_context import ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest, read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import InvalidDetailError
 from services.portal.core.signing.batch_plan import EventBatchPlan
@@ -27,7 +28,7 @@ from services.portal.importing.pages.import_page import (
 )
 from services.portal.importing.tables.cells import Grid, Problem
 from services.portal.importing.tables.excel_files import ACCEPTED_EXTENSIONS, WorkbookReader
-from services.portal.importing.tables.review import review_upload
+from services.portal.importing.tables.review import Review, review_upload
 from services.portal.importing.tables.source_view import SourceView
 from services.portal.papers.layout.certificates import LAYOUTS, Printing, certificates_file
 from services.portal.papers.layout.details import Details
@@ -55,18 +56,12 @@ from thidua.deciding.rule_versions import STAFF_TITLES_SINCE
 from thidua.excel.faults import WorkbookError
 from thidua.honours.evaluation import votes_needed
 from thidua.honours.frozen import read_frozen
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.review import Review
-    from services.portal.papers.layout.blocks import OfficialDocument
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.importing.tables.account import Account
+lazy from services.portal.papers.layout.blocks import OfficialDocument
 
 _PAGE: Final = "ca-nhan"
 _ACTION: Final = "viec"

@@ -8,13 +8,14 @@ year is in the column's heading, in the row, or in the table's title.
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from services.portal.importing.tables.account import REMARK
-from services.portal.importing.tables.cells import CellError, format_number
+from services.portal.importing.tables.account import REMARK, Account
+from services.portal.importing.tables.cells import Cell, CellError, format_number
 from services.portal.importing.tables.finding import find_tables
-from services.portal.importing.tables.tables import counts_for_each
+from services.portal.importing.tables.tables import Row, Table, counts_for_each
 from services.portal.importing.tables.titles import doubt_other_year
 from services.portal.importing.tables.values import (
     parse_months,
@@ -35,6 +36,7 @@ from services.portal.staff_honours.initiative_cells import (
     read_reach,
 )
 from services.portal.staff_honours.layout import (
+    Layout,
     doubt_interim_tables,
     latest_appraised_year,
     settle_layouts,
@@ -49,20 +51,10 @@ from services.portal.staff_honours.title_names import TitleNames
 from services.portal.staff_honours.year_cells import YearReader
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
-from thidua.honours.records import Entry
+from thidua.honours.records import Entry, Record
 from thidua.words.codes import Word
 from thidua.words.years import CALENDAR, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row, Table
-    from services.portal.staff_honours.layout import Layout
-    from thidua.contracts.units import HonourRulesSetV2
-    from thidua.honours.records import Record
-
+lazy from thidua.contracts.units import HonourRulesSetV2
 
 _MAX_SERVICE: Final = 70
 

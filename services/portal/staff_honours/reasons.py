@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping
+from typing import Final
 
-from thidua.honours.eligibility import Verdict
-from thidua.honours.records import UNDATED
+from thidua.honours.eligibility import Check, Verdict
+from thidua.honours.records import UNDATED, Record
 from thidua.words.codes import WORDS, Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.contracts.units import Honour, HonourConditionV2
-    from thidua.honours.eligibility import Check
-    from thidua.honours.evaluation import Result
-    from thidua.honours.records import Record
-    from thidua.words.years import YearKind
+lazy from thidua.contracts.units import Honour, HonourConditionV2
+lazy from thidua.honours.evaluation import Result
+lazy from thidua.words.years import YearKind
 
 _MAX_NAMED: Final = 6
 _UNKNOWN: Final = Word("chưa rõ", "unknown")

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Callable
+from typing import Any, Final
 
 from services.portal.importing.tables.answers import RECORD_KEYS
 from services.portal.importing.tables.cells import Problem
@@ -17,12 +18,8 @@ from services.portal.staff_honours.roster import division_key
 from services.portal.staff_honours.title_names import TitleNames
 from thidua.excel.faults import quoted
 from thidua.honours.records import UNDATED, Record
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.portal.importing.tables.account import Account
-    from thidua.contracts.units import HonourRulesSetV2
+lazy from services.portal.importing.tables.account import Account
+lazy from thidua.contracts.units import HonourRulesSetV2
 
 _FIELD: Final = re.compile(r"([a-z]+)(?:-(0|(?:19|20)\d\d))?")
 _MAX_LENGTHS: Final = {"code": 50, "birth": 50, "titles": 2000, "initiatives": 2000}

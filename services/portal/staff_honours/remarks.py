@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterator
+from typing import Final, NamedTuple
 
 from services.portal.importing.tables.answers import digest
 from services.portal.staff_honours import spellings as words
@@ -17,14 +18,10 @@ from services.portal.staff_honours.conduct_cells import (
 from services.portal.staff_honours.source_cells import parse_years
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
-    from thidua.honours.records import Record
-    from thidua.words.years import YearKind
+lazy from services.portal.importing.tables.account import Account
+lazy from services.portal.importing.tables.cells import Cell
+lazy from thidua.honours.records import Record
+lazy from thidua.words.years import YearKind
 
 _SERIOUS: Final = re.compile(
     rf"\b(?:{words.SANCTIONS.replace(', ', '|')}|kl|khai tru|vi pham|(?:bi|xu) phat|phat tu|an treo|dinh chi|khoi to"

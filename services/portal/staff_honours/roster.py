@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
 
 from services.portal.importing.pages.units import UNIT_WORD
-from services.portal.importing.tables.account import BY_USER
+from services.portal.importing.tables.account import BY_USER, Account
 from services.portal.importing.tables.answers import IGNORE, RECORD_KEYS, YES, digest
-from services.portal.importing.tables.cells import CellError, Problem
+from services.portal.importing.tables.cells import Cell, CellError, Problem
 from services.portal.importing.tables.headers import NUMBER
 from services.portal.importing.tables.parts import carried_over
-from services.portal.importing.tables.tables import LEAVE_OUT, is_guide
+from services.portal.importing.tables.tables import LEAVE_OUT, Row, Table, is_guide
 from services.portal.importing.tables.unit_names import ShortForms
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.birth_cells import BirthReader, parse_birth
-from services.portal.staff_honours.layout import has_persons
+from services.portal.staff_honours.layout import Layout, has_persons
 from services.portal.staff_honours.row_roles import Section, item_rows
 from services.portal.staff_honours.source_cells import is_ticked, some_of
 from services.portal.staff_honours.spellings import CLASSES, lists_nothing
@@ -26,15 +27,7 @@ from thidua.excel.layout import normalise_words
 from thidua.honours.records import Record
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row, Table
-    from services.portal.staff_honours.layout import Layout
-    from services.portal.staff_honours.title_names import TitleNames
+lazy from services.portal.staff_honours.title_names import TitleNames
 
 _NEW: Final = "moi"
 _MAX_NAME_WORDS: Final = 7

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.importing.tables.account import BY_USER, SIGNATURE
 from services.portal.importing.tables.answers import HEADING, IGNORE, ITEM, TOTAL
@@ -15,18 +16,13 @@ from services.portal.importing.tables.numbering import ROW_NUMBER, split_number
 from services.portal.importing.tables.prose import CHANGE, is_label
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.implied_fields import is_division
-from services.portal.staff_honours.layout import has_persons
+from services.portal.staff_honours.layout import Layout, has_persons
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row, Table
-    from services.portal.staff_honours.layout import Layout
-    from services.portal.staff_honours.title_names import TitleNames
+lazy from services.portal.importing.tables.cells import Cell
+lazy from services.portal.importing.tables.tables import Row, Table
+lazy from services.portal.staff_honours.title_names import TitleNames
 
 _TOTAL: Final = re.compile(
     r"(?:tổng|cộng)(?:(?: cộng| số)?\W*\d| \D*\d+ (?:người|cá nhân|đồng chí)\W*$)", re.IGNORECASE

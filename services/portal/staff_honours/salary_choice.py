@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Mapping
+from datetime import date
+from typing import Final, NamedTuple
 
-from services.portal.core.ledger.base_salary import unrecorded_salary
+from services.portal.core.ledger.base_salary import UnrecordedSalary, unrecorded_salary
 from thidua.text import display_number
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from datetime import date
-
-    from services.portal.core.ledger.base_salary import UnrecordedSalary
-    from thidua.contracts.units import BaseSalarySet, HonoursDecidedV2
-    from thidua.deciding.registry import Registry
+lazy from thidua.contracts.units import BaseSalarySet, HonoursDecidedV2
+lazy from thidua.deciding.registry import Registry
 
 _STATUTORY: Final = "statutory"
 _RECORDED: Final = "recorded"

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from services.portal.core.signing.findings import Question
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.staff_honours.sitting import Sitting
+lazy from services.portal.staff_honours.sitting import Sitting
 
 _MAX_NAMES_SHOWN: Final = 20
 

@@ -19,16 +19,17 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from functools import cached_property
 from itertools import count
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.portal.core.field_names import with_fields
 from services.portal.features.rulebook.honour_rules import honour_rules_for
 from services.portal.importing.tables.account import Account
-from services.portal.importing.tables.cells import Problem
+from services.portal.importing.tables.cells import Grid, Problem
 from services.portal.papers.layout.dates import to_day
 from services.portal.papers.layout.details import Details
 from services.portal.papers.layout.letterheads import complete_number
@@ -52,26 +53,17 @@ from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts.topics.honours import MAX_DECISIONS
 from thidua.deciding.key_offices import units_of_office
-from thidua.deciding.registry import name_on
+from thidua.deciding.registry import Registry, name_on
 from thidua.honours.eligibility import Verdict
-from thidua.honours.evaluation import count_awards, evaluate, paid_titles, title_reward
-from thidua.honours.frozen import DecidedRecord, freeze, read_frozen
-from thidua.honours.records import Entry
+from thidua.honours.evaluation import Row, count_awards, evaluate, paid_titles, title_reward
+from thidua.honours.frozen import DecidedRecord, FrozenSheet, freeze, read_frozen
+from thidua.honours.records import Entry, Record
 from thidua.text import display_number
 from thidua.words.codes import WORDS, Word
 from thidua.words.years import SCHOOL, YEAR_KINDS
 from thidua_server.law import in_force as law
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.importing.tables.cells import Grid
-    from thidua.deciding.registry import Registry
-    from thidua.honours.decisions import SignedSheet
-    from thidua.honours.evaluation import Row
-    from thidua.honours.frozen import FrozenSheet
-    from thidua.honours.records import Record
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from thidua.honours.decisions import SignedSheet
 
 MAX_PERSONS: Final = 2000
 REVIEWING: Final = "xem-tep"

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Final, NamedTuple
 
 from services.portal.importing.tables.answers import digest
 from services.portal.importing.tables.values import (
@@ -13,19 +14,14 @@ from services.portal.importing.tables.values import (
     parse_references,
 )
 from services.portal.staff_honours import spellings as words
-from services.portal.staff_honours.layout import year_options
+from services.portal.staff_honours.layout import Column, Layout, year_options
 from thidua.words.codes import Word
 from thidua.words.years import CALENDAR, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell, Problem
-    from services.portal.importing.tables.headers import ColumnSpec
-    from services.portal.importing.tables.tables import Row
-    from services.portal.staff_honours.layout import Column, Layout
-    from thidua.honours.records import Record
+lazy from services.portal.importing.tables.account import Account
+lazy from services.portal.importing.tables.cells import Cell, Problem
+lazy from services.portal.importing.tables.headers import ColumnSpec
+lazy from services.portal.importing.tables.tables import Row
+lazy from thidua.honours.records import Record
 
 _MAX_NAMED: Final = 5
 _PARTS: Final = re.compile(r";|\n(?!\()")

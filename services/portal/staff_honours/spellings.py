@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.cells import is_none_mark
 from services.portal.importing.tables.values import Parsed, parse_term, unknown_words
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.contracts.units import Honour
+lazy from thidua.contracts.units import Honour
 
 
 def _by_spelling(**meanings: str) -> dict[str, str]:

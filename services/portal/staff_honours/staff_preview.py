@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator, Sequence
+from typing import Final
 
 from services.portal.importing.pages.preview import ImportKind, Preview
 from services.portal.importing.tables.account import RecordField
@@ -20,11 +21,7 @@ from services.portal.staff_honours.workbook import (
 )
 from thidua.honours.records import UNDATED
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.staff_honours.sitting import Sitting
+lazy from services.portal.staff_honours.sitting import Sitting
 
 STAFF: Final = ImportKind(
     "ca-nhan",

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final
 
 from services.portal.importing.tables.values import parse_periods, parse_year
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.spellings import CLASS_NAMES, UNKNOWN
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from services.portal.staff_honours.layout import Column, Layout
-    from thidua.honours.records import Record
-    from thidua.words.years import YearKind
+lazy from services.portal.staff_honours.layout import Column, Layout
+lazy from thidua.honours.records import Record
+lazy from thidua.words.years import YearKind
 
 _FACTS: Final = {
     columns.CLASS.key: Word("xếp loại", "classes"),

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from services.portal.importing.pages.awards import AWARD
 from services.portal.importing.tables.answers import column_property_key, table_key
-from services.portal.importing.tables.cells import Problem
+from services.portal.importing.tables.cells import Cell, Problem
 from services.portal.staff_honours import columns
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.source_cells import (
@@ -20,15 +21,10 @@ from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.honours.records import UNDATED
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row
-    from services.portal.importing.tables.values import Period
-    from services.portal.staff_honours.year_cells import YearReader
-    from thidua.contracts.units import Honour, HonourRulesSetV2
+lazy from services.portal.importing.tables.tables import Row
+lazy from services.portal.importing.tables.values import Period
+lazy from services.portal.staff_honours.year_cells import YearReader
+lazy from thidua.contracts.units import Honour, HonourRulesSetV2
 
 OTHER: Final = "(khac)"
 _NOT_AWARDED: Final = "(khong)"

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.staff_honours import spellings as words
-
-if TYPE_CHECKING:
-    from thidua.contracts.units import Honour, HonourRulesSetV2
+lazy from thidua.contracts.units import Honour, HonourRulesSetV2
 
 _WON: Final = re.compile(
     r"^(?:đã )?(?:đạt|được tặng|được công nhận|được|nhận) (?=\w)", re.IGNORECASE

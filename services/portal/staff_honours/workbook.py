@@ -4,22 +4,18 @@ from __future__ import annotations
 
 import io
 import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import chain, count
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.portal.importing.tables.answers import digest
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.spellings import CLASS_NAMES, LEVEL_NAMES, PROPOSED, UNKNOWN
-from thidua.honours.records import UNDATED
+from thidua.honours.records import UNDATED, Entry, Record
 from thidua.words.codes import WORDS
 from thidua.words.years import CALENDAR, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from thidua.honours.frozen import FrozenSheet
-    from thidua.honours.records import Entry, Record
+lazy from thidua.honours.frozen import FrozenSheet
 
 DETAILS_TITLE: Final = "Thông tin của lần xét"
 _CLASSES: Final = {code: word.vi for code, word in CLASS_NAMES.items() if code != UNKNOWN}

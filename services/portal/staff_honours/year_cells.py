@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.values import (
     Period,
@@ -16,12 +17,8 @@ from services.portal.staff_honours import columns
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 from thidua.words.years import SCHOOL, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from services.portal.importing.tables.tables import Table
-    from services.portal.staff_honours.source_cells import SourceCell
+lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.staff_honours.source_cells import SourceCell
 
 _SCHOOL: Final = re.compile(
     r"năm học|giáo viên|hiệu trưởng|(?<!môi )(?<!thị )\btrường\b", re.IGNORECASE

@@ -3,25 +3,21 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.cells import Problem
 from thidua.contracts import units as u
 from thidua.honours.decisions import SignedSheet, match_records
 from thidua.honours.evaluation import evaluate
-from thidua.honours.frozen import DecidedRecord
+from thidua.honours.frozen import DecidedRecord, FrozenSheet
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.importing.tables.account import Account
-    from thidua.deciding.registry import Registry
-    from thidua.honours.frozen import FrozenSheet
-    from thidua.honours.records import Record
-    from thidua.words.years import YearKind
+lazy from services.portal.importing.tables.account import Account
+lazy from thidua.deciding.registry import Registry
+lazy from thidua.honours.records import Record
+lazy from thidua.words.years import YearKind
 
 _GONE: Final = "khong-con"
 _MAX_NAMED: Final = 10

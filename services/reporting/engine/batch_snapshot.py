@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from itertools import product
-from typing import TYPE_CHECKING, Any, NoReturn, cast
+from typing import Any, NoReturn, cast
+
+lazy from sqlalchemy import Connection, Table
 
 from services.reporting.engine.database import Generation
 from services.reporting.engine.snapshot import ReadSnapshot
-
-if TYPE_CHECKING:
-    from sqlalchemy import Connection, Table
-
-    from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.rows import BufferedRows, Row
 
 
 class _NoConnection:

@@ -5,7 +5,9 @@ from __future__ import annotations
 import sqlite3
 from contextlib import closing
 from functools import cache
-from typing import TYPE_CHECKING, cast
+from typing import cast
+
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import (
     create_bookkeeping_tables,
@@ -13,9 +15,6 @@ from services.reporting.engine.database import (
     open_engine,
     write_transaction,
 )
-
-if TYPE_CHECKING:
-    from sqlalchemy import Engine
 
 
 def copy_empty_tables(engine: Engine, version: str) -> None:

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from pydantic import BaseModel
 
 from thidua.contracts.base import Name, Reason, Text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _FREE_TEXT: Final = tuple(get_args(alias)[1] for alias in (Name, Text, Reason))
 """The constraints that mark a string field as prose."""

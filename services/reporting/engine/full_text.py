@@ -8,15 +8,11 @@ PostgreSQL needs no extension.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, TypeAlias
+from collections.abc import Sequence
+from typing import Final, TypeAlias
 
-from sqlalchemy import and_, func, literal_column, or_, select
+from sqlalchemy import ColumnElement, Connection, Table, and_, func, literal_column, or_, select
 from sqlalchemy import table as table_clause
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sqlalchemy import ColumnElement, Connection, Table
 
 FULL_TEXT: Final = "full_text"
 """The ``Table.info`` key that marks a table with a full-text index."""

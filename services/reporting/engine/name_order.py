@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Mapping
 from functools import lru_cache
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import Final, TypeAlias
 
 from thidua.text import CollationKey, collation_key
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 NameKey: TypeAlias = tuple[tuple[CollationKey, int], ...]
 

@@ -2,27 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from functools import cache
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple, cast
+from typing import Annotated, Any, Final, Literal, NamedTuple, cast
 
 from pydantic import BaseModel, ConfigDict, StringConstraints, ValidationError, create_model
+lazy from pydantic_core import SchemaValidator
 
 from thidua.clock import format_instant, local_day, parse_instant, start_of_local_day
-from thidua.contracts import CONTRACTS, upcast
+from thidua.contracts import CONTRACTS, Event, EventData, upcast
 from thidua.contracts.envelope import Envelope, read_accepted_envelope, type_of
 from thidua.errors import RejectError
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.signing.jws import read_accepted_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Mapping, Sequence
-
-    from pydantic_core import SchemaValidator
-
-    from thidua.contracts import Event, EventData
-    from thidua.deciding.log_index import Opened
-    from thidua.log import Entry
+lazy from thidua.deciding.log_index import Opened
 
 Outcome = Literal["recorded", "refused", "said"]
 

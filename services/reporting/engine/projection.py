@@ -9,18 +9,15 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from pydantic_core import to_jsonable_python
 from sqlalchemy.exc import SQLAlchemyError
+lazy from sqlalchemy import Table
 
-from services.reporting.engine.projected_entry import UnprojectableError
+from services.reporting.engine.projected_entry import ProjectedEntry, UnprojectableError
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from thidua.contracts import EventData
 
 if TYPE_CHECKING:
-    from sqlalchemy import Table
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from thidua.contracts import EventData
-
     D = TypeVar("D", bound=EventData)
 else:
     D = TypeVar("D")

@@ -11,16 +11,13 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from operator import itemgetter
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from sqlalchemy import func, select
+from sqlalchemy import Connection, Table, func, select
 
 from services.reporting.engine.columns import APPEND_ONLY
 from services.reporting.engine.database import table_in_generation
 from services.reporting.engine.writer import TableWriter
-
-if TYPE_CHECKING:
-    from sqlalchemy import Connection, Table
 
 Row = Mapping[str, Any]
 Key = tuple[Any, ...]

@@ -8,14 +8,12 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Iterable
 from functools import lru_cache
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.reporting.engine.full_text import SearchPhrase
+lazy from services.reporting.engine.full_text import SearchPhrase
 
 # Fixed ranges, because the meaning of \w depends on the Unicode version of the Python that runs.
 _WORD: Final = re.compile("[a-z0-9\u00e0-\u00f6\u00f8-\u1fff\u3040-\ud7ff]+")

@@ -2,12 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from functools import lru_cache
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar, cast
+from typing import Any, Protocol, TypeVar, cast
 
-from sqlalchemy import Table, bindparam, func, select
+from sqlalchemy import (
+    ColumnElement,
+    Connection,
+    CursorResult,
+    Engine,
+    Select,
+    Table,
+    bindparam,
+    func,
+    select,
+)
 
 from services.reporting.engine.database import (
     Generation,
@@ -17,15 +28,9 @@ from services.reporting.engine.database import (
 )
 from services.reporting.engine.withholding import TextMask, maskable_columns
 from thidua.errors import RetryError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from sqlalchemy import ColumnElement, Connection, CursorResult, Engine, Select
-
-    from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import Row
 
 T = TypeVar("T")
 

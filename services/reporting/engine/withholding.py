@@ -10,26 +10,21 @@ unit are exempt, because that unit may have written the same words.
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from pydantic import BaseModel
+lazy from sqlalchemy import Table
 
 from services.reporting.engine.columns import DESCRIPTION_KEY
 from services.reporting.engine.free_text import free_texts, text_fields
-from services.reporting.engine.projected_entry import to_projected_entry
+from services.reporting.engine.projected_entry import ProjectedEntry, to_projected_entry
 from thidua.contracts import units as u
 from thidua.contracts.citations import FILE_HASH
 from thidua.log import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from sqlalchemy import Table
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import Row
-    from thidua.contracts import Event
+lazy from services.reporting.engine.rows import Row
+lazy from thidua.contracts import Event
 
 WITHHELD: Final = "[Nội dung đã ẩn]"
 """The replacement, which is valid wherever the contracts accept free text."""

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from sqlalchemy import Connection, Dialect, Table
 
 from services.reporting.engine.columns import APPEND_ONLY, JsonText, canonical_json
 from services.reporting.engine.database_errors import wrap_driver_error
 from services.reporting.engine.full_text import FULL_TEXT, index_new_rows
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sqlalchemy import Connection, Dialect, Table
 
 
 class TableWriter:

@@ -6,10 +6,11 @@ A unit's class follows from its points or from an explicit decision.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from decimal import Decimal
 from math import inf
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from services.reporting.engine.columns import (
     code_column,
@@ -25,13 +26,9 @@ from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.scoring.ranking import find_ranking
 from thidua.contracts import classes as c
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 class_lists = define_table(
     "class_lists",

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
 from services.reporting.engine.columns import (
     code_column,
@@ -15,14 +16,10 @@ from services.reporting.engine.columns import (
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
 from thidua.contracts.citations import cited_files_by_owner
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 withheld_entries = define_table(
     "withheld_entries",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, fields
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     boolean_column,
@@ -18,11 +17,9 @@ from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.entries import timeline
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 typing_errors = define_table(
     "typing_errors",

@@ -4,27 +4,22 @@ from __future__ import annotations
 
 import sys
 from collections import deque
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from typing import Final
+
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import open_engine, write_transaction
 from services.reporting.engine.empty_tables import copy_empty_tables
 from services.reporting.engine.rows import BufferedRows
-from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projections import ALL
 from services.reporting.projector.live import Projector
-from services.reporting.projector.rebuild import BATCH_SIZE
+from services.reporting.projector.rebuild import BATCH_SIZE, PageReader
 from thidua.errors import LogCorruptError
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Iterator, Sequence
-
-    from sqlalchemy import Engine
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.projection import Projection
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projector.rebuild import PageReader
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.projection import Projection
 
 _IDLE_ENGINES: Final[deque[Engine]] = deque(maxlen=2)
 """Disposed engines. They hold no data, but keep their compiled statements, which take a third of a year's replay."""

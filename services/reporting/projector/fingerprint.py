@@ -12,23 +12,17 @@ import io
 import threading
 import time
 from array import array
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import accumulate
 from types import MappingProxyType
-from typing import IO, TYPE_CHECKING, Any, Final, NamedTuple
+from typing import IO, Any, Final, NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Engine, Table, select
 
 from services.reporting.engine.columns import LOG_DEPENDENT, canonical_json
-from services.reporting.engine.projection import ProjectionPlan
+from services.reporting.engine.projection import Projection, ProjectionPlan
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projections import ALL
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from sqlalchemy import Engine, Table
-
-    from services.reporting.engine.projection import Projection
 
 IDLE_TIME_RATIO: Final = 10
 """The ratio of idle time to working time for jobs that scan the whole log, which take longer as the log grows."""

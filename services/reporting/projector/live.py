@@ -9,11 +9,12 @@ over from before a rebuild, therefore fails to commit and resumes from the store
 from __future__ import annotations
 
 import threading
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import structlog
 from sqlalchemy.exc import DBAPIError, OperationalError
+lazy from sqlalchemy import Connection, Engine
 
 from services.reporting.engine.database import (
     FencedError,
@@ -29,20 +30,13 @@ from services.reporting.engine.database import (
     write_transaction,
 )
 from services.reporting.engine.projected_entry import UnprojectableError, read_batch
-from services.reporting.engine.projection import ProjectionPlan
+from services.reporting.engine.projection import Projection, ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
 from services.reporting.projections import ALL
 from services.reporting.projections.log.parked import park_entries, parked
 from services.reporting.projector.rebuild import switch_generation
 from thidua.errors import LogCorruptError, RetryError, StopError
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from sqlalchemy import Connection, Engine
-
-    from services.reporting.engine.projection import Projection
 
 log = structlog.get_logger(__name__)
 

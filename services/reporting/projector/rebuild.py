@@ -10,9 +10,8 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from sqlalchemy import select, update
+from sqlalchemy import Connection, Engine, select, update
 
 from services.reporting.engine.database import (
     Generation,
@@ -29,17 +28,12 @@ from services.reporting.engine.database import (
     write_transaction,
 )
 from services.reporting.engine.projected_entry import UnprojectableError, read_batch
-from services.reporting.engine.projection import ProjectionPlan
+from services.reporting.engine.projection import Projection, ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
 from services.reporting.projections import ALL
 from services.reporting.projections.log.parked import park_entries, parked
 from thidua.errors import LogCorruptError, StopError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from sqlalchemy import Connection, Engine
-
-    from services.reporting.engine.projection import Projection
 
 PageReader = Callable[[int, int], Sequence[tuple[int, bytes]]]
 """A function ``pages(after, most)`` that returns up to *most* (position, entry) pairs after position *after*."""

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import sqlite3
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import IO, TYPE_CHECKING, Final
+from typing import IO, Final
 
 from sqlalchemy.exc import OperationalError
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.columns import APPEND_ONLY
 from services.reporting.engine.database import (
@@ -35,18 +37,11 @@ from services.reporting.projector.fingerprint import (
 )
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import LogCorruptError, RejectError
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.temporary import TemporaryFileError, temporary_folder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sqlalchemy import Engine
-
-    from services.reporting.projector.rebuild import PageReader
-    from thidua.audit.workers import Rebuild
-    from thidua.deciding.log_index import Opened
-    from thidua.log import Entry
+lazy from services.reporting.projector.rebuild import PageReader
+lazy from thidua.audit.workers import Rebuild
+lazy from thidua.deciding.log_index import Opened
 
 BATCH_SIZE: Final = 500
 """The maximum number of entries per transaction."""

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import asyncio
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from services.reporting.projector.rebuild import BATCH_SIZE
 from thidua.errors import LogTrimmedError
 from thidua.file_presence import may_exist
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
-
-if TYPE_CHECKING:
-    from services.reporting.projector.live import Projector
-    from thidua.log import EventLog
+lazy from services.reporting.projector.live import Projector
+lazy from thidua.log import EventLog
 
 
 async def project_trimmed_entries(

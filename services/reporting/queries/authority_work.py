@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Container, Iterator, Sequence
+from datetime import date
+from typing import NamedTuple
 
 from services.reporting.projections.awards.awards import awards, notices
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.officers.leadership import preload_officers
 from services.reporting.projections.recording.records import record_responses
-from services.reporting.projections.year.cycles import milestones
+from services.reporting.projections.year.cycles import Cycle, milestones
 from services.reporting.queries.awards.progress_queries import (
     preload_award_progress,
     read_award_progress,
@@ -18,13 +20,7 @@ from services.reporting.queries.awards.progress_queries import (
 from services.reporting.queries.conference.standing import is_meeting_awaited
 from services.reporting.queries.officers.seats import read_seats
 from thidua.contracts.base import next_year
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Sequence
-    from datetime import date
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.year.cycles import Cycle
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class Chore(NamedTuple):

@@ -7,9 +7,10 @@ They are built from the read API's queries and never stored. The manual promises
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Callable, Iterator
+from typing import Any, Final
 
-from sqlalchemy import MetaData
+from sqlalchemy import Column, MetaData, Table
 
 from services.reporting.engine.columns import (
     boolean_column,
@@ -25,18 +26,15 @@ from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.queries.pledge.pledge_queries import find_pledge
 from services.reporting.queries.progress import PERIOD_REPORT
 from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.voting.ballot_queries import ballot_details, list_ballots
+from services.reporting.queries.voting.ballot_queries import (
+    BallotDetails,
+    ballot_details,
+    list_ballots,
+)
 from services.reporting.queries.year.board import read_progress_board
 from thidua.clock import local_day, parse_instant
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sqlalchemy import Column, Table
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.voting.ballot_queries import BallotDetails
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _METADATA: Final = MetaData()
 _REPORT_KINDS: Final = {

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass
-from datetime import date
-from typing import TYPE_CHECKING, Any
+from datetime import date, datetime
+from typing import Any
 
 from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.log.entries import last_arrival_time
@@ -15,16 +16,10 @@ from services.reporting.queries.awards.progress_queries import (
 )
 from services.reporting.queries.year.board import last_valid_day
 from thidua.clock import local_day, parse_instant
-from thidua_server.rules.award_progress import OwedStep
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-    from datetime import datetime
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts.rulebook import WorkingDays
-    from thidua_server.rules.award_progress import DossierFacts, WorkingCalendar, YearProgress
+from thidua_server.rules.award_progress import DossierFacts, OwedStep, WorkingCalendar, YearProgress
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts.rulebook import WorkingDays
 
 
 @dataclass(frozen=True, slots=True)

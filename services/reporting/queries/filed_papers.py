@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from services.reporting.engine.outdated_marks import FiledPaper
+from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult
 from services.reporting.projections.conference.conferences import cluster_reports, conferences
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.voting.rechecks import first_entries
-
-if TYPE_CHECKING:
-    from services.reporting.engine.outdated_marks import OutdatedResult
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def list_filed_papers(read: ReadSnapshot, cycle: str) -> list[FiledPaper]:

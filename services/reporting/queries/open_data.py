@@ -3,23 +3,18 @@
 from __future__ import annotations
 
 import re
-from datetime import date
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+
+lazy from sqlalchemy import Table
 
 from services.reporting.engine.columns import DESCRIPTION_KEY, canonical_json
 from services.reporting.projections import ALL
-from services.reporting.queries.spreadsheets import Sheet, build_xlsx_workbook, csv_file
+from services.reporting.queries.spreadsheets import Cell, Sheet, build_xlsx_workbook, csv_file
 from thidua.clock import LOCAL, parse_instant
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-    from datetime import datetime
-
-    from sqlalchemy import Table
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.queries.spreadsheets import Cell
+lazy from services.reporting.engine.rows import Row
 
 CURRENT: Final = "current"
 """The folder of an export that holds the tables of what is in force."""

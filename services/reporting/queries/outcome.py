@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from sqlalchemy import Engine
 
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.classes import read_performance_classes
@@ -14,13 +17,7 @@ from services.reporting.queries.awards.award_queries import Award, read_awards
 from services.reporting.queries.officers.seats import read_seats
 from services.reporting.queries.pledge.pledge_queries import find_pledge
 from services.reporting.queries.voting.ballot_queries import list_ballots
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sqlalchemy import Engine
-
-    from services.reporting.engine.outdated_marks import OutdatedResult
+lazy from services.reporting.engine.outdated_marks import OutdatedResult
 
 
 def read_cycle_outcome(

@@ -6,24 +6,20 @@ The home screens, the public board and the API all use it, so they cannot disagr
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, timedelta
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
 
 from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import Deadline
-from thidua.contracts.organisation import UNSAID
+from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import Deadlines
 from thidua_server.rules.award_progress import NO_AWARDS, YearProgress
 from thidua_server.rules.joining import fell_due_before
 from thidua_server.rules.pledge import target_applies
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from services.reporting.engine.rows import Row
-    from thidua.contracts.organisation import Organisation
+lazy from services.reporting.engine.rows import Row
 
 State = Literal["done", "late", "open", "missed", "declined", "not-needed"]
 

@@ -6,9 +6,10 @@ The judges accept these steps all year. A season changes no offer, deadline, cal
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date, timedelta
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.rulebook.rules import cycle_regulation
@@ -19,11 +20,7 @@ from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
 from thidua.contracts.subject import parse_subject
 from thidua.words.years import year_dates
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _LENGTH: Final = timedelta(days=45)
 _YEAR_END_MILESTONES: Final = frozenset({"cross-check-planned", "ranking"})

@@ -5,15 +5,12 @@ from __future__ import annotations
 import csv
 import io
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple, TypeAlias
 
 import xlsxwriter
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 Cell: TypeAlias = str | int | Decimal | date | None
 """The value of a spreadsheet cell. A timestamp is a naive ``datetime`` in Vietnam's time zone."""

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
-from services.reporting.queries.progress import OUTSTANDING
+from services.reporting.queries.progress import OUTSTANDING, Board
 from services.reporting.queries.seasons import read_seasons
 from services.reporting.queries.year.board import reached_milestones
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.progress import Board
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class _StageDefinition(NamedTuple):

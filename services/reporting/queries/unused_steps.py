@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Collection
+from typing import Final
 
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.year.cycles import report_step_name
-from services.reporting.queries.progress import PERIOD_REPORT
+from services.reporting.queries.progress import PERIOD_REPORT, Board, Cell
 from services.reporting.queries.year.board import reached_milestones
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.progress import Board, Cell
-    from thidua.contracts.rulebook import ScoringTableV4
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts.rulebook import ScoringTableV4
 
 _REPORT_STEPS: Final = ("half-year-report", "report", PERIOD_REPORT)
 

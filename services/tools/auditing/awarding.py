@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from fractions import Fraction
 from math import ceil
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation, add_triggering_event
@@ -20,9 +20,7 @@ from thidua.contracts import units as u
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
 def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str) -> None:

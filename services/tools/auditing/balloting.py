@@ -8,7 +8,7 @@ the number of votes required to win.
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
@@ -18,9 +18,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.rule_versions import ATTENDANCE_HISTORY_SINCE
 from thidua.language import Bilingual
-
-if TYPE_CHECKING:
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 _OFFICES: Final = ("chair", "deputy")
 _BASE_LABELS: Final = {

@@ -5,15 +5,12 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections import Counter
-from typing import TYPE_CHECKING, Final
+from collections.abc import Collection, Iterator
+from typing import Final
 
 from services.tools.auditing.names import title_names
 from thidua.text import search_form
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from services.tools.auditing.facts import CycleEvents
+lazy from services.tools.auditing.facts import CycleEvents
 
 _TERMS: Final = (
     "khen", "cờ thi đua", "danh hiệu", "huân chương", "huy chương", "kỷ niệm chương", "chiến sĩ", "chiến sỹ",

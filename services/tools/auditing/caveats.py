@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
@@ -16,10 +16,8 @@ from thidua.errors import ThiduaError
 from thidua.log.entry import read_entry
 from thidua.temporary import TemporaryFileError
 from thidua.tlog.faults import ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from services.tools.auditing.chain import Explanation
-    from thidua.audit.verified_archive import HeldFolder
+lazy from services.tools.auditing.chain import Explanation
+lazy from thidua.audit.verified_archive import HeldFolder
 
 REPLAY_STOPPED: Final = "replay-stopped"
 

@@ -9,11 +9,10 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeGuard, Ty
 from thidua.audit.caveats import Caveat, Severity
 from thidua.contracts.base import Share, format_points
 from thidua.language import Bilingual
+lazy from services.tools.auditing.facts import RecordedEvent
+lazy from thidua.contracts import EventData
 
 if TYPE_CHECKING:
-    from services.tools.auditing.facts import RecordedEvent
-    from thidua.contracts import EventData
-
     D = TypeVar("D", bound=EventData)
 else:
     D = TypeVar("D")

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
-from services.tools.auditing.chain import format_points_text
+from services.tools.auditing.chain import Explanation, format_points_text
 from thidua.contracts import classes as c
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.tools.auditing.chain import Explanation
-    from services.tools.auditing.facts import CycleEvents
-    from thidua.contracts import units as u
+lazy from services.tools.auditing.facts import CycleEvents
+lazy from thidua.contracts import units as u
 
 
 def explain_performance_classes(

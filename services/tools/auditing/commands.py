@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 from redis.exceptions import RedisError
@@ -66,9 +67,6 @@ from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveFaultError, FileNotServedError
 from thidua.tlog.prints import compare as compare_prints
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 EXIT_INTERNAL = 1
 EXIT_USAGE = 2

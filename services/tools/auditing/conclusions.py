@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from services.tools.auditing.names import title_names
 from services.tools.auditing.ties import find_tie_decision
@@ -10,11 +10,7 @@ from thidua.contracts import ballots as b
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.tools.auditing.facts import CycleEvents
+lazy from services.tools.auditing.facts import CycleEvents
 
 
 def conclude_without_outcome(facts: CycleEvents, ballot: str) -> Bilingual | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.reporting.projections.log.corrections import (
     recorded_item_key,
@@ -12,18 +12,15 @@ from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.queries.filed_papers import outdated_results_and_papers
 from thidua.audit.internal_errors import UNEXPECTED_ERRORS
+from thidua.contracts import EventData, service_of
 from thidua.contracts import ballots as b
-from thidua.contracts import service_of
 from thidua.contracts import units as u
 from thidua.contracts.units import CycleOpened
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.tools.auditing.chain import Explanation
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.tools.auditing.chain import Explanation
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 _SERVICES_BY_RESULT: Final = {
     "award": {"units", "ballots"},

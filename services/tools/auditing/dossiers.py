@@ -4,13 +4,18 @@ from __future__ import annotations
 
 from functools import cached_property
 from hashlib import sha256
-from typing import TYPE_CHECKING, NamedTuple
+from pathlib import Path
+from typing import NamedTuple
 
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.layout.details import Details
 from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
 from services.portal.papers.layout.provenance import provenance_at_position
-from services.portal.papers.pages.dossier import build_dossier, render_cluster_wide_drafts
+from services.portal.papers.pages.dossier import (
+    Attachment,
+    build_dossier,
+    render_cluster_wide_drafts,
+)
 from services.reporting.queries.awards.award_queries import read_awards
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
@@ -18,12 +23,7 @@ from services.tools.auditing.papers import NoSuchDocumentError
 from thidua.client.evidence import sha256_of
 from thidua.errors import RejectError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.portal.papers.pages.dossier import Attachment
-    from thidua.audit.verified_archive import HeldFolder
+lazy from thidua.audit.verified_archive import HeldFolder
 
 
 class DossierIncompleteError(RejectError):

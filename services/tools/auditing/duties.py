@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from datetime import datetime
 from importlib.metadata import entry_points
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from thidua.clock import format_instant, from_ms, local_day
 from thidua.deciding.duties import everything, last_day, over_at, source_of
@@ -15,15 +17,9 @@ from thidua.log.entry import read_entry
 from thidua.text import display_date, display_moment
 from thidua.words.events import event_name
 from thidua.words.plurals import format_count
-from thidua.words.terms import CLUSTER
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from datetime import datetime
-
-    from thidua.deciding.offers import Offer
-    from thidua.deciding.state import Folded
-    from thidua.words.terms import Terms
+from thidua.words.terms import CLUSTER, Terms
+lazy from thidua.deciding.offers import Offer
+lazy from thidua.deciding.state import Folded
 
 
 class UnknownSourceError(RejectError):

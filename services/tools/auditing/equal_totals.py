@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
+from typing import Any, Final, NamedTuple, cast
 
 from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.points import ZERO, current_reports, reporting_of
@@ -16,12 +17,8 @@ from thidua.deciding.rule_versions import REPORTS_OF_ONE_DAY_EQUAL_SINCE
 from thidua.deciding.state import touched
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
-    from thidua.contracts.rulebook import TieRule, TieStepV2
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from thidua.contracts.rulebook import TieRule, TieStepV2
 
 _WOMEN_PERCENT: Final = 70
 """The share of women from which a unit goes first: NĐ 91/2017 Art 3(2)."""

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import base64
+from collections.abc import Mapping
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.pages.filed_papers import FiledPapers
@@ -36,7 +37,7 @@ from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import tied_for_the_last_place
 from services.tools.auditing.versions import explain_versions
-from thidua.audit.registered_keys import keys_of
+from thidua.audit.registered_keys import KeyLine, keys_of
 from thidua.clock import format_instant
 from thidua.contracts.ballots import OutcomeDecided
 from thidua.errors import RejectError
@@ -45,14 +46,8 @@ from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
 from thidua.text import display_date
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.audit.registered_keys import KeyLine
-    from thidua.audit.verified_archive import HeldFolder
-    from thidua.client.receipt_files import KeptReceipts
-
+lazy from thidua.audit.verified_archive import HeldFolder
+lazy from thidua.client.receipt_files import KeptReceipts
 
 RESULTS: Final = "award CYCLE UNIT TITLE | ranking CYCLE [UNIT] | ballot CYCLE [BALLOT] | pledge CYCLE | unit AUTHORITY UNIT"
 """The usage string that lists the kinds of result that :func:`explain` accepts."""

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime
 from decimal import Decimal
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+
+lazy from sqlalchemy import Table
 
 from services.reporting.engine.columns import DESCRIPTION_KEY, canonical_json
 from services.reporting.projections.log.entries import last_arrival_time
@@ -30,22 +33,14 @@ from thidua.clock import format_ms
 from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both, concat
-from thidua.log.entry import read_entry
+from thidua.log.entry import Entry, read_entry
 from thidua.signing import parse_jws
 from thidua.signing.base64url import encode_base64url
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.withholding import TextMask
+lazy from thidua.audit.verified_archive import HeldFolder
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-    from datetime import datetime
-
-    from sqlalchemy import Table
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.withholding import TextMask
-    from thidua.audit.verified_archive import HeldFolder
-    from thidua.log.entry import Entry
-
-    _Tables = list[tuple[Table, list[Row]]]
+type _Tables = list[tuple[Table, list[Row]]]
 
 FORMATS: Final = ("jsonl", "csv", "xlsx", "parquet")
 DEFAULT_FORMATS: Final = ("jsonl", "csv", "xlsx")

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cached_property
-from typing import TYPE_CHECKING, NamedTuple, TypeVar, cast
+from typing import NamedTuple, TypeVar, cast
 
 from services.reporting.projections.log.corrections import (
     TRACKED,
@@ -25,12 +26,8 @@ from thidua.deciding.registry import Frame, Name, Registry, name_on, regulation_
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
 from thidua.words.terms import Terms
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from thidua.contracts import Event, EventData
-    from thidua.words.years import YearKind
+lazy from thidua.contracts import Event, EventData
+lazy from thidua.words.years import YearKind
 
 D = TypeVar("D", bound="EventData")
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import cache
-from typing import TYPE_CHECKING
 
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.layout.blocks import DRAFT_NOTICE
@@ -14,7 +14,7 @@ from services.portal.papers.pages.filed_papers import FiledPapers
 from services.reporting.engine.withholding import TextMask
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.projections.year.cycles import Cycle, all_cycles
 from services.tools.auditing.blank_statements import StatementFinder
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import flag_outdated_results
@@ -26,21 +26,15 @@ from services.tools.auditing.rebuilding import PaperFinder
 from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.year_results import RANKING, Key, YearResult, in_words, list_results
 from thidua.audit.caveats import format_time
-from thidua.audit.inspection import Change, Overtaken, RebuiltPaper, Step, Year
+from thidua.audit.inspection import Change, Inspection, Overtaken, RebuiltPaper, Step, Year
 from thidua.clock import parse_instant, to_ms
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.language import both, concat
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.year.cycles import Cycle
-    from thidua.audit.inspection import Inspection
-    from thidua.audit.paper_files import Content, Paper
-    from thidua.audit.verified_archive import HeldFolder
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.audit.paper_files import Content, Paper
+lazy from thidua.audit.verified_archive import HeldFolder
 
 
 @contextmanager

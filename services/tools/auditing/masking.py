@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.withholding import TextMask, load_mask
 from services.reporting.projections.log.parked import PARKED
 from services.reporting.projections.takedowns import TAKEDOWNS, withheld_positions
 from services.tools.auditing.replaying import replay_read_models
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.audit.verified_archive import HeldFolder
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.audit.verified_archive import HeldFolder
 
 
 @contextmanager

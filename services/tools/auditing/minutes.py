@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
@@ -20,11 +21,7 @@ from services.tools.auditing.masking import replay_masked
 from thidua.errors import RejectError
 from thidua.language import both, concat, join
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.audit.verified_archive import HeldFolder
+lazy from thidua.audit.verified_archive import HeldFolder
 
 
 class NoMinutesError(RejectError):

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
 from services.tools.auditing.chain import Explanation
 from thidua.contracts import ballots as b
@@ -13,11 +14,7 @@ from thidua.errors import RejectError
 from thidua.language import Bilingual, Language, both
 from thidua.log.entry import read_entry
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.tools.auditing.facts import CycleEvents
+lazy from services.tools.auditing.facts import CycleEvents
 
 
 def name_the_years(entries: Iterable[tuple[int, bytes]], chain: Explanation, given: str) -> None:

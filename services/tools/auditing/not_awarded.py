@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.names import name_the_titles, name_the_units
@@ -13,10 +11,8 @@ from thidua.contracts.units import RankingConsolidatedV3
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
-    from thidua.contracts.rulebook import Title
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from thidua.contracts.rulebook import Title
 
 
 def explain_no_award(facts: CycleEvents, chain: Explanation, unit: str, title: str) -> None:

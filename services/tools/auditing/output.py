@@ -3,30 +3,26 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from services.reporting.engine.columns import canonical_json
 from services.reporting.projections import ALL
 from services.reporting.queries.open_data import CURRENT
 from services.tools.auditing.names import with_names
 from thidua.clock import LOCAL, parse_instant
-from thidua.language import both, concat, in_language, join
+from thidua.language import Language, both, concat, in_language, join
 from thidua.text import display_date
 from thidua.tlog.release_ranges import UPGRADE_ADVICE, name_release_range
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-    from pathlib import Path
-
-    from services.tools.auditing.chain import Explanation, Note
-    from services.tools.auditing.dossiers import GeneratedDossier
-    from services.tools.auditing.exporting import ExportResult
-    from services.tools.auditing.replaying import RowChange
-    from thidua.audit.comparing import Compared
-    from thidua.language import Language
-    from thidua.tlog.notes import Checkpoint
-    from thidua.tlog.prints import Compared as Prints
+lazy from services.tools.auditing.chain import Explanation, Note
+lazy from services.tools.auditing.dossiers import GeneratedDossier
+lazy from services.tools.auditing.exporting import ExportResult
+lazy from services.tools.auditing.replaying import RowChange
+lazy from thidua.audit.comparing import Compared
+lazy from thidua.tlog.notes import Checkpoint
+lazy from thidua.tlog.prints import Compared as Prints
 
 MAX_CHANGES_SHOWN: Final = 200
 _MODEL_LABELS: Final = {model.name: both(model.vi, model.en) for model in ALL}

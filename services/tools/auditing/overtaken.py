@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import date
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.queries.awards.award_queries import read_awards
@@ -18,14 +19,10 @@ from thidua.contracts.commendations import CommendationDecided
 from thidua.language import both, concat
 from thidua.text import display_number
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.papers.layout.blocks import Grant
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.tools.auditing.facts import CycleEvents
-    from thidua.audit.paper_differences import FilledBlank
+lazy from services.portal.papers.layout.blocks import Grant
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.tools.auditing.facts import CycleEvents
+lazy from thidua.audit.paper_differences import FilledBlank
 
 _WITHDRAWN: Final = both("đã được rút lại hoặc hủy bỏ", "withdrawn or annulled")
 _DATE: Final = re.compile(r"(\d\d?)\D+(\d\d?)\D+(\d{4})")

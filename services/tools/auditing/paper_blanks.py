@@ -11,27 +11,22 @@ from __future__ import annotations
 import re
 import secrets
 from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher
 from itertools import groupby
 from operator import itemgetter
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.rendering.errors import InvalidDetailError
-from services.portal.papers.layout.blocks import DraftingInstruction, Signature
+from services.portal.papers.layout.blocks import DraftingInstruction, OfficialDocument, Signature
 from services.portal.papers.layout.dates import format_date
-from services.portal.papers.layout.details import TICK, Details
+from services.portal.papers.layout.details import TICK, Blank, Details
 from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
 from thidua.audit.office_package import Line, make_lines
 from thidua.audit.paper_differences import Difference, FilledBlank
 from thidua.excel.cells import day_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.portal.papers.layout.details import Blank
 
 _DAY: Final = re.compile(r"ngày (\d\d?) tháng (\d\d?) năm (20\d\d)")
 _AMOUNT: Final = re.compile(r"\b\d{1,3}(?:\.\d{3}){1,3}\b|\b\d{1,3}(?= đồng)")

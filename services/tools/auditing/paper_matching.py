@@ -8,16 +8,14 @@ from __future__ import annotations
 
 import heapq
 import re
+from collections.abc import Container, Iterator, Sequence
 from functools import cache
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.reporting.queries.registry.body_names import SHORT_BLANK
 from thidua.audit.office_package import Line
 from thidua.audit.paper_differences import Difference
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Sequence
 
 _MAX_STEPS: Final = 200_000
 """The work after which the search for the fewest differences ends, and the remaining lines are paired in order."""

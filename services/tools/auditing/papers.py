@@ -6,7 +6,7 @@ The files are byte-identical to those that the public pages serve, given the sam
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -22,11 +22,7 @@ from thidua.errors import RejectError
 from thidua.given_files import read_file
 from thidua.language import both, concat
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.audit.verified_archive import HeldFolder
+lazy from thidua.audit.verified_archive import HeldFolder
 
 
 class NoSuchDocumentError(RejectError):

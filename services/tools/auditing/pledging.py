@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.names import name_the_units
@@ -11,9 +11,7 @@ from thidua.contracts import units as u
 from thidua.deciding.registry import last_day_as_member
 from thidua.language import Bilingual
 from thidua.words.events import event_name
-
-if TYPE_CHECKING:
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
 def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:

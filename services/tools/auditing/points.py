@@ -2,27 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.tools.auditing.chain import Explanation, format_points_text
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.contracts.rulebook import Deadlines
+from thidua.contracts.rulebook import Deadlines, ScoringTableV4
 from thidua.deciding.registry import Frame, regulation_in_force
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
 from thidua.language import Bilingual
 from thidua_server.rules.exemption_text import describe_exemption
 from thidua_server.rules.joining import exempting_days
 from thidua_server.rules.points import Reporting, Score, computed_points, points_of, scores_in_force
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import date
-
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
-    from thidua.contracts.rulebook import ScoringTableV4
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 ZERO: Final = Decimal(0)
 _NO_REPORTS: Final = Reporting(Deadlines(), {})

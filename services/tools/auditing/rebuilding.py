@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import astuple, replace
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.pages.catalogue import (
@@ -17,18 +18,13 @@ from services.portal.papers.pages.files import file_extensions, render_file
 from services.reporting.projections.year.cycles import Cycle, all_cycles
 from services.tools.auditing.paper_blanks import BlankSearch
 from thidua.audit.inspection import RebuiltPaper
-from thidua.audit.paper_files import read_content
+from thidua.audit.paper_files import Content, read_content
 from thidua.excel.container import unpacked
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.portal.papers.layout.details import Details
-    from services.portal.papers.layout.provenance import Provenance
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.audit.office_package import Line
-    from thidua.audit.paper_files import Content
+lazy from services.portal.papers.layout.blocks import OfficialDocument
+lazy from services.portal.papers.layout.details import Details
+lazy from services.portal.papers.layout.provenance import Provenance
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.audit.office_package import Line
 
 _MIN_RESEMBLANCE: Final = 0.25
 _MAX_RENDERED: Final = 4

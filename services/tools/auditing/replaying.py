@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from sqlalchemy import Table
 
 from services.reporting.engine.columns import canonical_json
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
@@ -16,15 +18,9 @@ from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.prints import FOLDER, PublishedPrints, read_prints
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sqlalchemy import Table
-
-    from services.reporting.engine.projection import Projection
-    from services.reporting.projector.rebuild import PageReader
-    from thidua.audit.verified_archive import HeldFolder
+lazy from services.reporting.engine.projection import Projection
+lazy from services.reporting.projector.rebuild import PageReader
+lazy from thidua.audit.verified_archive import HeldFolder
 
 Rows = dict[tuple[Any, ...], Mapping[str, Any]]
 

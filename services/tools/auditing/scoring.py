@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from decimal import Decimal
 from itertools import combinations, pairwise
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.tools.auditing.chain import Explanation, add_triggering_event, format_points_text
 from services.tools.auditing.equal_totals import Entrant, explain_equal_totals
@@ -18,11 +19,7 @@ from thidua.contracts import units as u
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 from thidua_server.rules.points import sum_for_unit, sum_points_by_group
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 ZERO: Final = Decimal(0)
 

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.tools.auditing.votes import describe_replacement
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.language import Bilingual
 from thidua.voting.setup import answers_of
-
-if TYPE_CHECKING:
-    from services.tools.auditing.chain import Explanation
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from services.tools.auditing.chain import Explanation
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
 def explain_secret_ballot(

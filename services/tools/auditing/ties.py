@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.scoring import explain_standings
 from thidua.contracts import ballots as b
@@ -11,9 +9,7 @@ from thidua.contracts import units as u
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
 def explain_tie(

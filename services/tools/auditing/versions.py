@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.pledging import mentions_unit
@@ -16,12 +16,10 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from thidua.contracts import EventData
 
-if TYPE_CHECKING:
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
-    from thidua.contracts import EventData
-
-    _Ranking = RecordedEvent[u.RankingConsolidatedV3]
+type _Ranking = RecordedEvent[u.RankingConsolidatedV3]
 
 
 def explain_versions(

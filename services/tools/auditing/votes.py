@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Iterator
+from typing import Any, Final, NamedTuple
 
 from services.tools.auditing.chain import Explanation
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.language import Bilingual
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.auditing.facts import CycleEvents, RecordedEvent
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 _MARKS: Final = {
     "yes": ("tán thành", "for"),

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Callable, Iterable, Iterator
+from typing import Final, NamedTuple
 
 from services.reporting.projections.log.corrections import recorded_item_key
 from services.tools.auditing.chain import Explanation
@@ -15,12 +16,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.language import Bilingual, Language, both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from services.tools.auditing.facts import CycleEvents
-    from thidua.contracts import EventData
+lazy from services.tools.auditing.facts import CycleEvents
+lazy from thidua.contracts import EventData
 
 Key = tuple[str, ...]
 RANKING: Final[Key] = ("ranking",)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import os
+from collections.abc import Iterator
 from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -55,11 +56,7 @@ from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join, labelled
 from thidua.tlog.log_keys import LOG_KEYS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.caretaker.backups.manifest import KeysManifest, Manifest
+lazy from services.caretaker.backups.manifest import KeysManifest, Manifest
 
 MIB = 1 << 20
 _TRIAL_REASON = "Kiểm tra bản sao lưu"

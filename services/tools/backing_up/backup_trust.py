@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.caretaker.backups.create import CONFIGURATION
 from services.caretaker.backups.manifest import ARCHIVE
@@ -23,14 +25,9 @@ from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.key_fingerprint import key_fingerprint, read_claimed_policy
 from thidua.tlog.log_keys import read_log_keys
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from thidua.tlog.notes import NoteKey
-    from thidua.tlog.policy import Policy
-    from thidua_server.service.commit_point import CommitPoint
+lazy from thidua.tlog.notes import NoteKey
+lazy from thidua.tlog.policy import Policy
+lazy from thidua_server.service.commit_point import CommitPoint
 
 _WITHOUT_KEYS: Final = both(
     "Nếu đã mất hết khóa, hãy khôi phục bản sao lưu bằng restore --fingerprint và mã nhận dạng sổ trong biên bản mới nhất.",

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.caretaker.backups.atomic_folder import AtomicFolderWriter
 from services.caretaker.backups.create import back_up_keys
-from services.caretaker.backups.manifest import check_files, read_keys_manifest
+from services.caretaker.backups.manifest import KeysManifest, check_files, read_keys_manifest
 from services.common.installation.scratch import folder_for_keys
 from services.tools.keys.files.encrypted_copy import (
     ENCRYPTED_KEYS,
@@ -18,12 +19,6 @@ from services.tools.keys.files.encrypted_copy import (
     read_passphrase,
 )
 from thidua.file_presence import exists
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import KeysManifest
 
 
 @contextmanager

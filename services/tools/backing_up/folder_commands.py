@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Final
+from pathlib import Path
+from typing import Annotated, Final
 
 import typer
 
@@ -25,9 +26,6 @@ from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.language import both, concat, labelled
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 TRIAL_SECONDS: Final = 60.0
 _EARLIER_BACKUPS_ELSEWHERE: Final = both(

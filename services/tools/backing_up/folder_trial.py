@@ -7,11 +7,11 @@ import os
 import shutil
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.caretaker.backups.atomic_folder import AtomicFolderWriter, DiskUse
 from services.caretaker.backups.manifest import KeysManifest, check_files
-from services.caretaker.backups.mounts import NFS, SMB, find_mount
+from services.caretaker.backups.mounts import NFS, SMB, Mount, find_mount
 from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
 from services.common.installation.suggestions import Installation
 from services.tools.installing.provisioning.secrets_folder import APPLICATION_UID
@@ -21,9 +21,6 @@ from thidua.language import both, concat, message_of
 from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
-
-if TYPE_CHECKING:
-    from services.caretaker.backups.mounts import Mount
 
 _SAMPLE: Final = b"thidua\n" * 1000
 _SAMPLE_PATH: Final = "files/sample"

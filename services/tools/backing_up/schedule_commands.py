@@ -7,7 +7,7 @@ import os
 import shlex
 from contextlib import closing, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import typer
 
@@ -25,6 +25,8 @@ from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.schedule.backup_state import (
     Copies,
+    Failure,
+    Task,
 )
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
@@ -53,10 +55,7 @@ from thidua.errors import RejectError, SettingsError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join, labelled, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from services.caretaker.backups.rotation import BackupPlace
-    from services.caretaker.backups.schedule.backup_state import Failure, Task
+lazy from services.caretaker.backups.rotation import BackupPlace
 
 MIB: Final = 1 << 20
 LATEST: Final = "latest"

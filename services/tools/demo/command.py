@@ -12,9 +12,10 @@ import threading
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
+lazy from starlette.types import ASGIApp
 
 from services.tools.demo.progress import Progress
 from services.tools.demo.shipped import SEED
@@ -24,12 +25,8 @@ from thidua.cli.terminal import preferred_language
 from thidua.errors import ThiduaError
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from starlette.types import ASGIApp
-
-    from services.tools.demo.narration import Narrator
-    from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.demo.narration import Narrator
+lazy from services.tools.demo.sandbox import Sandbox
 
 
 @command_help(

@@ -9,18 +9,15 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Final
 
 from starlette.responses import Response
+lazy from starlette.types import ASGIApp, Receive, Scope, Send
 
 from services.tools.demo.waiting_page import with_waiting_page
 from thidua_server.browser import MEDIA_TYPE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
-    from starlette.types import ASGIApp, Receive, Scope, Send
 
 _SCRIPT_PATH: Final = re.compile(r"/ban-lam-viec/tep/(\d+/)?demo_keys\.js")
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from collections.abc import Iterator
 from contextlib import closing
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 import typer
@@ -15,7 +16,7 @@ import typer
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Scenario, read_scenario
 from services.tools.demo.log_reading import read_entries
 from services.tools.demo.narration import Narrator
 from services.tools.demo.player import ScenarioPlayer
@@ -30,20 +31,13 @@ from services.tools.installing.setup.invitations import (
 from services.tools.keys.files.root_key import publisher_with_root_key
 from thidua.cli.terminal import preferred_language
 from thidua.cli.verify import EXIT_FAILS
-from thidua.client.door_client import DoorClient
+from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.invitation_link import InvitationLink
 from thidua.contracts.units import KeyRevoked
 from thidua.errors import RejectError
-from thidua.language import both, in_language
+from thidua.language import Language, both, in_language
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.demo.format import Scenario
-    from thidua.client.door_client import Publisher
-    from thidua.language import Language
-    from thidua.log import Entry
+lazy from thidua.log import Entry
 
 HOME: Final = Path("/secrets/founding")
 PLAYED_MARKER: Final = Path("/backups/example-played")

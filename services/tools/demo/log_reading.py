@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Final, NoReturn
+from collections.abc import Callable
+from typing import Final, NoReturn
 
 from redis.exceptions import ConnectionError as RedisConnectionError
 from redis.exceptions import TimeoutError as RedisTimeoutError
@@ -11,9 +12,6 @@ from redis.exceptions import TimeoutError as RedisTimeoutError
 from thidua.log import Entry, Names
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 PAGE: Final = 1000
 _WAIT_MS: Final = 1000

@@ -8,10 +8,12 @@ scenario's own clock.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import closing
 from datetime import datetime, time, timedelta
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
@@ -24,16 +26,10 @@ from services.notifications.store import Store
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.live import Projector
 from services.tools.running.runtime.processes import NOTIFICATIONS
-from thidua.client.feed import GapFiller
+from thidua.client.feed import FeedEvent, GapFiller
 from thidua.clock import LOCAL, local_day
 from thidua.contracts.units import AuthorityEstablished, UnitRegisteredV2
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.tools.demo.sandbox import Sandbox
-    from thidua.client.feed import FeedEvent
+lazy from services.tools.demo.sandbox import Sandbox
 
 DOMAIN: Final = "example.vn"
 ENVIRONMENT: Final = {"THIDUA_MAIL_FROM": f"thidua@{DOMAIN}", "THIDUA_MAIL_PREVIEW": "1"}

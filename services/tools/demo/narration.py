@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import json
 from collections import Counter
+from collections.abc import Callable, Sequence
 from itertools import accumulate, groupby, pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.audit.caveats import printable
 from thidua.clock import from_ms, local_day
@@ -17,14 +18,10 @@ from thidua.contracts.units import ReportSubmittedV3
 from thidua.refusals import CATALOGUE, Code
 from thidua.signing.jws import payload_of
 from thidua.words.events import event_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from services.tools.demo.format import Scenario
-    from services.tools.demo.progress import Progress
-    from thidua.language import Language
-    from thidua.log import Entry
+lazy from services.tools.demo.format import Scenario
+lazy from services.tools.demo.progress import Progress
+lazy from thidua.language import Language
+lazy from thidua.log import Entry
 
 MAX_LINES: Final = 18
 """The number of lines in which a year is told. The demo's other messages bring it to about 25."""

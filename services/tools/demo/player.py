@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from datetime import datetime
+from pathlib import Path
+from typing import Any, Final
 
 from services.common.installation.home_folder import load_or_create_key
 from thidua.client.door_client import DoorClient, DoorUnreachableError, Publisher, Reply
@@ -17,14 +20,8 @@ from thidua.errors import StopError
 from thidua.language import both, concat
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, possession_proof
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.tools.demo.format import Line, Scenario
-    from thidua.signing import SigningKey as PrivateKey
+from thidua.signing import SigningKey as PrivateKey
+lazy from services.tools.demo.format import Line, Scenario
 
 UNIT_REGISTERED: Final = wire_names(UnitRegisteredV2)
 KEY_REGISTERED: Final = "thidua.units.key-registered.v1"

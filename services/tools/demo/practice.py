@@ -5,7 +5,8 @@ from __future__ import annotations
 import asyncio
 import json
 from contextlib import closing
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from services.archive.subscribers import SUBSCRIBER
 from services.common.installation.private_files import new_password, password_digest
@@ -17,13 +18,9 @@ from thidua.clock import parse_rfc3339
 from thidua.contracts import taken_by, wire_names
 from thidua.contracts.units import AccessGranted, CycleOpened, ReportSubmittedV3
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.tools.demo.format import Scenario
-    from services.tools.demo.sandbox import Sandbox
-    from services.tools.installing.provisioning.private_redis import PrivateRedis
+lazy from services.tools.demo.format import Scenario
+lazy from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.installing.provisioning.private_redis import PrivateRedis
 
 EVENT: Final = "report.json"
 SUBSCRIBER_NAME: Final = "demo"

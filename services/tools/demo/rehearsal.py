@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from datetime import datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
@@ -15,21 +17,15 @@ from thidua.client.door_client import Reply
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
 from thidua.deciding.batch import BatchDecider, InboxItem, Signer, read_item
-from thidua.deciding.genesis import first_entries
+from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import ChainHead, ServiceState
 from thidua.errors import RejectError, ThiduaError
 from thidua.language import both
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from datetime import datetime
-
-    from services.tools.demo.format import Scenario
-    from thidua.deciding import Judge
-    from thidua.deciding.genesis import Founding
+lazy from services.tools.demo.format import Scenario
+lazy from thidua.deciding import Judge
 
 
 class NotJudgedError(RejectError):

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import shlex
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 from shutil import which
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.archive.store import PUBLIC
 from services.common.installation.home_folder import CHECKPOINT_KEY
@@ -23,13 +24,9 @@ from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.tools.demo.format import Line, Scenario
-    from services.tools.demo.sandbox import Sandbox
-    from thidua.language import Language
+lazy from services.tools.demo.format import Line, Scenario
+lazy from services.tools.demo.sandbox import Sandbox
+lazy from thidua.language import Language
 
 SHOWN: Final = 5
 """The number of upcoming scenario lines to show."""

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from starlette.responses import JSONResponse, Response
+lazy from starlette.types import ASGIApp, Receive, Scope, Send
 
 from thidua_server.browser import MEDIA_TYPE
-
-if TYPE_CHECKING:
-    from starlette.types import ASGIApp, Receive, Scope, Send
 
 _SCRIPT: Final = Path(__file__).with_name("demo_control.js")
 _SCRIPT_PATH: Final = re.compile(r"/ban-lam-viec/tep/(\d+/)?demo_control\.js")

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
+from pathlib import Path
 from shutil import copy
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
+lazy from starlette.types import ASGIApp
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.common.access.mode import ACCESS
@@ -33,16 +36,9 @@ from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua_server.service.embedded_redis import RedisServer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
-
-    from starlette.types import ASGIApp
-
-    from services.tools.demo.format import Scenario
-    from thidua.deciding.genesis import Founding
-    from thidua.log import Entry
+lazy from services.tools.demo.format import Scenario
+lazy from thidua.deciding.genesis import Founding
+lazy from thidua.log import Entry
 
 _FINGERPRINT_SECONDS = 60
 JUDGES: Final = (UNITS, BALLOTS, PLEDGES)

@@ -10,10 +10,11 @@ from __future__ import annotations
 import secrets
 import time
 from collections import defaultdict
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from itertools import cycle
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.tools.demo.format import Line, Scenario
 from services.tools.demo.voters import SimulatedTrustees, Voters
@@ -29,11 +30,7 @@ from thidua.voting.election import Election, read_election
 from thidua.voting.rounds import places
 from thidua.voting.setup import choices_of
 from thidua.voting.tally import tally_in
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from thidua.voting.group import RandomSource
+lazy from thidua.voting.group import RandomSource
 
 _MINISTRY_SHARES: Final = ("vu-thi-dua", "van-phong")
 _MEMBER_SHARES: Final = ("khoa-1", "khoa-2", "khoa-3")

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from starlette.responses import HTMLResponse
+lazy from starlette.types import ASGIApp, Receive, Scope, Send
 
 from thidua.language import Language
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from starlette.types import ASGIApp, Receive, Scope, Send
 
 _SIGNING_PAGES: Final = re.compile(r"(/en)?/(ban-lam-viec(?!/tep/)|dang-nhap)(/.*)?")
 """The desk and the sign-in page. Public pages also load the scripts below ``tep``."""

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import typer
 
@@ -37,9 +38,6 @@ from thidua.log import Names, read_entry
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
 from thidua_server.service.stream_reader import new_client, wait_for_redis
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 PAGE: Final = 1000
 

@@ -5,14 +5,16 @@ from __future__ import annotations
 import asyncio
 import os
 import shutil
+from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import typer
+lazy from sqlalchemy import Engine
 
 from services.caretaker.backups.atomic_folder import DiskSpaceError
-from services.caretaker.backups.checking import read_log_page, verify_backup
+from services.caretaker.backups.checking import VerifiedBackup, read_log_page, verify_backup
 from services.caretaker.backups.destination import check_manual_target
 from services.caretaker.backups.marker import record_backup, record_verification
 from services.caretaker.backups.settings import BackupSettings
@@ -45,13 +47,6 @@ from thidua.errors import RejectError, StopError
 from thidua.language import both, concat, labelled
 from thidua.release import development_warning
 from thidua_server.service.stream_reader import new_client, wait_for_redis
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sqlalchemy import Engine
-
-    from services.caretaker.backups.checking import VerifiedBackup
 
 REPORTING: Final = {f"{CLIENT_NAME_PREFIX}reporting", f"{CLIENT_NAME_PREFIX}projector"}
 

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import json
 from contextlib import closing
+from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
@@ -13,18 +14,13 @@ from services.tools.keys.files.root_key import RootKey, find_pages_url, publishe
 from services.tools.refusals import describe_refusal
 from thidua.cli.help import command_help
 from thidua.cli.key_registering import confirm
-from thidua.client.door_client import DoorClient
+from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.client.identity import DEFAULT_URL
 from thidua.client.key_request import KeyRequest
 from thidua.clock import parse_instant
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from thidua.client.door_client import Publisher, Reply
 
 
 class KeyNotRegisteredError(RejectError):

@@ -3,26 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterable
 from contextlib import closing
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.caretaker.backups.verified_log import LogToRestore
 from services.tools.log_access import run_with_log
 from services.tools.refusals import describe_refusal
-from thidua.client.door_client import DoorClient
+from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.client.receipts import DOOR
 from thidua.clock import parse_instant
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from thidua.client.door_client import Publisher, Reply
-    from thidua.contracts import EventData
-    from thidua.deciding.registry import Key
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.registry import Key
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 OWNER: Final = service_source(DOOR)
 _PAGE: Final = 1000

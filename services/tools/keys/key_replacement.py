@@ -6,12 +6,13 @@ It stores no progress. The home folder changes first and the archive's checkpoin
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.archive.signer import check_stored_notes, countersign_archive
-from services.caretaker.backups.verified_log import verify_for_restore
+from services.caretaker.backups.verified_log import LogToRestore, verify_for_restore
 from services.common.installation.door_key_files import public_key_in
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import load_or_create_key
@@ -38,19 +39,10 @@ from thidua.language import both
 from thidua.ownership import copy_owner
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.log_keys import LOG_KEYS, read_log_keys, write_log_keys
-from thidua.tlog.notes import MOST_SIGNATURES, NoteSigner
+from thidua.tlog.notes import MOST_SIGNATURES, NoteKey, NoteSigner
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from thidua.audit.verifying import Progress
-    from thidua.signing import SigningKey
-    from thidua.tlog.notes import NoteKey
-    from thidua_server.service.commit_point import CommitPoint
-
+lazy from thidua.audit.verifying import Progress
+lazy from thidua_server.service.commit_point import CommitPoint
 
 PENDING_KEY: Final = "reporting-next.pem"
 MOST_KEYS: Final = MOST_SIGNATURES // 2

@@ -9,11 +9,12 @@ from __future__ import annotations
 import json
 import os
 import shlex
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import count
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import typer
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_der_public_key
@@ -34,12 +35,8 @@ from thidua.contracts.units import KeyRevoked
 from thidua.errors import RejectError
 from thidua.language import both, concat, labelled
 from thidua.signing.base64url import decode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from thidua.client.door_client import Publisher
-    from thidua.deciding.registry import Key
+lazy from thidua.client.door_client import Publisher
+lazy from thidua.deciding.registry import Key
 
 _REASON: Final = "Thay khóa của cổng tiếp nhận"
 _RESTART_UNDER_COMPOSE: Final = "make up && deploy/admin compose restart door"

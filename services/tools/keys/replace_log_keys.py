@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import os
 import shlex
+from collections.abc import Container, Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -38,11 +39,7 @@ from thidua.errors import RejectError
 from thidua.language import both, concat, labelled
 from thidua.signing import SigningKey
 from thidua.tlog.key_fingerprint import key_fingerprint
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator
-
-    from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.caretaker.backups.verified_log import LogToRestore
 
 
 class StillRunningError(RejectError):

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
 from services.common.installation.suggestions import with_commands
 from thidua.clock import from_ms
@@ -12,11 +13,7 @@ from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.language import both
 from thidua.log import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.caretaker.backups.verified_log import LogToRestore
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+from collections.abc import Awaitable, Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -26,9 +27,6 @@ from thidua.cli.terminal import echo
 from thidua.clock import WallClock, format_instant
 from thidua.errors import SettingsError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
 
 app = typer.Typer(
     no_args_is_help=True,

@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 import platform
 import zipfile
+from collections.abc import Mapping
 from importlib.metadata import distributions
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import typer
 
-from services.caretaker.health.assessment import assess_health
+from services.caretaker.health.assessment import HealthSnapshot, assess_health
 from services.caretaker.health.polling import create_poller
 from services.common.installation.redaction import redact_secrets
 from services.tools.monitoring.status_report import format_report
@@ -20,11 +21,6 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.caretaker.health.assessment import HealthSnapshot
 
 DATE: Final = (1980, 1, 1, 0, 0, 0)
 """The fixed timestamp of every zip member, which makes the bundle reproducible."""

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from sqlalchemy import func
@@ -24,11 +25,7 @@ from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
 from thidua.language import both, concat, labelled
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.notifications.endpoint_changes import RemovedEndpoint
+lazy from services.notifications.endpoint_changes import RemovedEndpoint
 
 app = typer.Typer(
     no_args_is_help=True, help=both("Quản lý thư báo và webhook.", "Manage e-mail and webhooks.")

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator, Mapping
+from typing import Final
 
 from services.caretaker.health.assessment import (
     Backup,
@@ -14,11 +14,7 @@ from services.caretaker.health.readiness_words import with_vietnamese
 from services.common.access.mode import LABELS
 from thidua.clock import LOCAL, parse_instant
 from thidua.language import Bilingual, Message, both, concat, join, labelled
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.caretaker.health.backup_report import ExtraBackups, Uncopied
+lazy from services.caretaker.health.backup_report import ExtraBackups, Uncopied
 
 MINUTE: Final = 60
 

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from collections.abc import Iterator
 from contextlib import closing, redirect_stdout
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import typer
 
@@ -41,14 +43,9 @@ from thidua.cli.answers import AsJson, Exit, show
 from thidua.cli.help import command_help
 from thidua.errors import SettingsError
 from thidua.language import both, concat, labelled
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from thidua_server.redis_log.redis_log import RedisLog
-    from thidua_server.service.bucket import BucketAddress
-    from thidua_server.service.commit_point import CommitPoint
+lazy from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.service.bucket import BucketAddress
+lazy from thidua_server.service.commit_point import CommitPoint
 
 app = typer.Typer(
     name="commit-point",

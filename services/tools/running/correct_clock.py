@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -13,16 +13,13 @@ from services.tools.keys.files.root_key import RootKey, find_pages_url, publishe
 from services.tools.refusals import describe_refusal
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
-from thidua.client.door_client import DoorClient
+from thidua.client.door_client import DoorClient, Reply
 from thidua.client.identity import DEFAULT_URL
 from thidua.clock import WallClock, format_instant
 from thidua.contracts.units import ClockCorrected
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import Reply
 
 
 class ClockNotCorrectedError(RejectError):

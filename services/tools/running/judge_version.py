@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import typer
 
@@ -14,7 +14,7 @@ from services.tools.refusals import describe_refusal
 from thidua.cli.answers import Exit, note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
-from thidua.client.door_client import DoorClient, Publisher
+from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.client.identity import DEFAULT_URL
 from thidua.contracts import SERVICES
 from thidua.contracts.units import JudgeActivatedV2
@@ -23,9 +23,6 @@ from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.refusals import Code
 from thidua.release import development_warning
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import Reply
 
 UNITS: Final = "units"
 

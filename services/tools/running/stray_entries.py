@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.log.names import parse_stream_id
-from thidua_server.redis_log.redis_log import Script
+from thidua_server.redis_log.redis_log import RedisLog, Script
 from thidua_server.redis_log.stray_entries import blocking_id, is_stray, read_counter
-
-if TYPE_CHECKING:
-    from thidua_server.redis_log.redis_log import RedisLog
 
 _PAGE: Final = 500
 _REMOVE_SCRIPT: Final = Script("remove_strays.lua", "services.tools.running")

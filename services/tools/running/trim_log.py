@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.archive.trimming import (
     NotTrimmedError,
@@ -14,12 +14,8 @@ from services.caretaker.backups.verified_log import archive_folder, check_merkle
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.tlog.policy import Policy
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua.tlog.policy import Policy
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 
 def count_backed_up_entries(copy: Path, files: TileFolder, policy: Policy) -> int:

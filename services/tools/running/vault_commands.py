@@ -6,8 +6,9 @@ import json
 from collections.abc import AsyncIterator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import date
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final, get_args
+from typing import Annotated, Any, Final, get_args
 
 import typer
 from pydantic import ValidationError
@@ -54,14 +55,9 @@ from thidua.deciding.derived_events import derived_id
 from thidua.errors import RejectError, RetryError
 from thidua.given_files import LARGE_FILE, read_file
 from thidua.language import both, concat
-from thidua.log import Names
+from thidua.log import Entry, Names
 from thidua.signing import ParsedJws, VerifyingKey
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from thidua.log import Entry
 
 PAGE_SIZE: Final = 1000
 GROUNDS: Final[tuple[str, ...]] = get_args(ErasureGround)

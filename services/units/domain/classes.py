@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -26,10 +26,7 @@ from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.rule_versions import CLASSES_REDATED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 _DECIDING_ROLES: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
 
@@ -219,7 +216,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={c.ClassesAdopted: decide_classes_adopted, c.UnitClassed: decide_unit_classed},
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.units.domain.scoring.entrants import scored_as_members
 from thidua.clock import LOCAL, local_day
@@ -23,9 +23,7 @@ from thidua.deciding.rule_versions import CLOSING_DAY_IRRELEVANT_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.joining import joining_days
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 class RegistryContext(NamedTuple):

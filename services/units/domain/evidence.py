@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -25,10 +25,7 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 EVIDENCE_STORE_SOURCE: Final = Phrase.DOOR_SOURCE
 """The event source that publishes on behalf of the evidence store."""
@@ -251,7 +248,7 @@ def _available_signed_document_actions(
         yield Offer(attached, context.frame.subject, frozenset({"document"}))
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         u.EvidenceStoredV2: decide_evidence_stored,
         u.EvidenceChecked: decide_evidence_checked,

@@ -149,6 +149,6 @@ def available_honour_actions(context: RegistryContext) -> Iterator[Offer]:
         yield build_action_with_editable_fields(rules, context, "unit", "year")
 
 
-TOPIC: Final = RegistryTopic[_Events](
+TOPIC: Final[RegistryTopic[_Events]] = RegistryTopic[_Events](
     rules={u.HonourRulesSetV2: decide_honour_rules_set, u.HonoursDecidedV2: decide_honours_decided}
 )

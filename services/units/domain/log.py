@@ -105,7 +105,7 @@ def decide_authority_established(
     return Recorded()
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.LogOpened: decide_log_opened,
         u.LogRestored: decide_log_restored,

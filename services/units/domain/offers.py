@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from services.units.domain.event_context import (
     RegistryContext,
@@ -32,16 +31,13 @@ from services.units.domain.registry.clusters import (
 from services.units.domain.registry.departments import available_unit_actions
 from services.units.domain.registry.shared_units import available_unit_sharing_actions
 from services.units.domain.rulebook.regulation import available_yearly_rule_actions
-from services.units.domain.state import TOPICS
+from services.units.domain.state import TOPICS, Cycle
 from services.units.domain.takedowns import available_erasure_action
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.deciding import View
 from thidua.deciding.offers import NOTHING, TEXT, Offer, hypothetical_event
 from thidua_server.rules.topic import actions_of_topics
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
 
 
 def available_actions(

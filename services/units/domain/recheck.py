@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import RegistryContext, cycle_context
 from services.units.domain.registry.remedies import clusters_with_changed_membership
@@ -37,9 +37,7 @@ from thidua.deciding.registry import (
 from thidua.deciding.rule_versions import RANKING_LISTS_EVERY_MEMBER_SINCE, RESULTS_RECOUNTED_SINCE
 from thidua.deciding.state import registry_of
 from thidua_server.rules.topic import only_generated
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 AWARDED_WITHIN_YEARS: Final = 2
 """How long after a year its awards are expected. Without a limit, each new base salary would load every closed year."""
@@ -260,7 +258,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
             return replace(cycle, voted_on=cycle.voted_on | {event.day})
 
 
-TOPIC: Final = Topic[u.RankingRechecked](
+TOPIC: Final[Topic[u.RankingRechecked]] = Topic[u.RankingRechecked](
     rules=only_generated(u.RankingRechecked),
     evolve=_evolve,
     follows=(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -34,10 +34,7 @@ from thidua.deciding.registry import acting_chair, members_since
 from thidua.deciding.rule_versions import UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 RecordState = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
 
@@ -258,7 +255,7 @@ def note_record(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, records={**cycle.records, event.hash: record})
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         r.RecordingGranted: decide_recording_granted,
         r.RecordingEnded: decide_recording_ended,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.units.domain import classes
 from services.units.domain.event_context import (
@@ -14,7 +14,7 @@ from services.units.domain.event_context import (
     publisher_roles,
 )
 from services.units.domain.scoring.ranking import record_and_recompute_ranking
-from services.units.domain.state import TOPIC_OF
+from services.units.domain.state import TOPIC_OF, Cycle
 from thidua.contracts import EventData, Role
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -22,9 +22,6 @@ from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
 from thidua.deciding import DerivedEvent, Judgement, Recorded, View
 from thidua.deciding.steps import removed_key
 from thidua_server.rules.corrections import check_publisher_may_withdraw
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
 
 _NO_INPUT_OF_RANKING: Final = frozenset(
     kind.word()

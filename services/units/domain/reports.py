@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -34,10 +34,7 @@ from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.corrections import unknown_item_refusal
 from thidua_server.rules.joining import exempting_days, owed_since
 from thidua_server.rules.points import Reporting, deadline_of_report, points_for_delay
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 _REPORT_KINDS: Final = get_args(u.ReportSubmittedV3.model_fields["kind"].annotation)
 
@@ -319,7 +316,7 @@ def has_cycle_year_started(context: CycleContext) -> bool:
     return context.day >= first_day
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         u.ReportSubmittedV3: decide_report_submitted,
         u.ReportWithdrawn: decide_report_withdrawn,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import RegistryContext
 from services.units.domain.topic import RegistryTopic, SharedState
@@ -17,9 +17,7 @@ from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.rule_versions import LOST_POSITION_REFUSED_SINCE, SIGNER_NAMES_ERASABLE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -134,7 +132,7 @@ def available_erasure_action(
     return Offer(erased, authority, frozenset({"ground", "basis"}))
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.PersonalDataErased: decide_personal_data_erased,
         u.TextWithheld: decide_text_withheld,

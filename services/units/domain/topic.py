@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from thidua.deciding.registry import Frame
 from thidua_server.rules import topic
 from thidua_server.rules.topic import DataT
-
-if TYPE_CHECKING:
-    from services.units.domain.event_context import CycleContext, RegistryContext
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.event_context import CycleContext, RegistryContext
+lazy from services.units.domain.state import Cycle
 
 Topic: TypeAlias = topic.Topic["Cycle", "CycleContext", DataT]
 RegistryTopic: TypeAlias = topic.Topic["Cycle", "RegistryContext", DataT]

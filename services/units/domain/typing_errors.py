@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, publisher_roles
 from services.units.domain.topic import SharedState, Topic
@@ -15,9 +15,7 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.typing_errors import STATEMENT_LASTS
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -65,7 +63,7 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, typing_errors={**cycle.typing_errors, event.source: event.rx})
 
 
-TOPIC: Final = Topic[u.TypingErrorStated](
+TOPIC: Final[Topic[u.TypingErrorStated]] = Topic[u.TypingErrorStated](
     rules={u.TypingErrorStated: decide_typing_error_stated},
     evolve=_evolve,
     follows=(b.TypingErrorConfirmed,),

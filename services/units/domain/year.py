@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -39,10 +39,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.deadlines import missed_deadline_refusal
 from thidua_server.rules.joining import exempting_days, fell_due_before, owed_since
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 _FULL_PERCENT: Final = Decimal(100)
 
@@ -335,7 +332,7 @@ def _available_authority_actions(context: CycleContext) -> Iterator[Offer]:
         yield Offer(lifted, subject, frozenset({"reason", "basis"}))
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         u.CycleOpened: decide_cycle_opened,
         u.CycleClosed: decide_cycle_closed,

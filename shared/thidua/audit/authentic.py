@@ -8,7 +8,8 @@ here. The archive service runs these checks on every entry before archiving it, 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any, Final, NoReturn, Protocol
 
 from thidua.audit.compact_ids import CompactIds
 from thidua.audit.who_judged import WhoJudged
@@ -30,12 +31,7 @@ from thidua.deciding.state import Registries
 from thidua.errors import RejectError, StopError
 from thidua.language import both, concat, english, message_of
 from thidua.log.entry import Entry, read_entry
-from thidua.signing import VerifyingKey, parse_jws, parse_payload
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from thidua.signing import ParsedJws
+from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
 
 _READ_AHEAD_BATCH: Final = 64
 

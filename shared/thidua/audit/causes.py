@@ -6,22 +6,18 @@ Takedowns and activations neither remove nor move an entry, so they are never a 
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from math import inf
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from thidua.audit.caveats import CLOCK_TOLERANCE_MS
 from thidua.clock import from_ms, to_ms
-from thidua.contracts import Scope
+from thidua.contracts import Event, Scope
 from thidua.contracts import units as u
 from thidua.deciding.arrivals import AHEAD_MS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.contracts import Event
-    from thidua.log.entry import Entry
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.log.entry import Entry
 
 
 class Loss(NamedTuple):

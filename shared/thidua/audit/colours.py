@@ -5,10 +5,8 @@ from __future__ import annotations
 import colorsys
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from xml.etree.ElementTree import Element
+from typing import Final
+lazy from xml.etree.ElementTree import Element
 
 Colour = tuple[float, ...]
 """Red, green and blue, from 0 to 1."""

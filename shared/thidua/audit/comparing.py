@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from thidua.tlog.faults import ArchiveFaultError
-
-if TYPE_CHECKING:
-    from thidua.audit.verified_archive import HeldFolder
-    from thidua.tlog.notes import Checkpoint
+lazy from thidua.audit.verified_archive import HeldFolder
+lazy from thidua.tlog.notes import Checkpoint
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,19 +9,16 @@ counts only together with its event.
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import Final, NamedTuple
 
 from thidua.audit.summaries import office_name, office_names
 from thidua.client.receipts import hash_in
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.client.receipt_files import KeptReceipts
-    from thidua.contracts import Event
-    from thidua.log.entry import Entry
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.client.receipt_files import KeptReceipts
+lazy from thidua.contracts import Event
+lazy from thidua.log.entry import Entry
 
 _OFFICES: Final = ("/units/", "/authorities/")
 

@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import re
 import time
+from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, closing, contextmanager, nullcontext, suppress
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Final, NoReturn
+from pathlib import Path
+from typing import Final, NoReturn
 
 import httpx
 
@@ -51,12 +53,7 @@ from thidua.tlog.tiles import (
     read_inside,
 )
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 SECONDS: Final = 30.0
 PROGRESS: Final = "download-progress"

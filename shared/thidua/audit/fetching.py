@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
+
+lazy import httpx
 
 from thidua.audit.download import SECONDS, ArchiveAwayError, connect
 from thidua.audit.verified_archive import HeldFolder, hold
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    import httpx
-
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 __all__ = ["SECONDS", "ArchiveAwayError", "fetch"]
 

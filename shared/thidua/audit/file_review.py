@@ -5,7 +5,9 @@ from __future__ import annotations
 import hashlib
 import re
 import stat
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Collection, Iterable, Mapping
+from pathlib import Path
+from typing import Final
 
 from thidua.audit.caveats import Caveat, Severity, printable
 from thidua.file_presence import is_dir, walk
@@ -13,13 +15,8 @@ from thidua.language import both
 from thidua.os_errors import os_reason
 from thidua.signing import payload_of
 from thidua.tlog.faults import GivenFileUnreadableError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
-    from pathlib import Path
-
-    from thidua.contracts import Event
-    from thidua.log.entry import Entry
+lazy from thidua.contracts import Event
+lazy from thidua.log.entry import Entry
 
 _HASH_VALUE: Final = re.compile(rb'"([0-9a-f]{64})"')
 _HASH_NAME: Final = re.compile(r"[0-9a-f]{64}")

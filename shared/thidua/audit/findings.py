@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from thidua.atomic_files import replacing
 from thidua.audit.caveats import Caveat, Severity
@@ -11,14 +11,10 @@ from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.errors import StopError
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.audit.coverage import OfficeCoverage
-    from thidua.audit.paper_review import PaperCheck
-    from thidua.audit.review import OnBehalf
-    from thidua.tlog.notes import Checkpoint
+lazy from thidua.audit.coverage import OfficeCoverage
+lazy from thidua.audit.paper_review import PaperCheck
+lazy from thidua.audit.review import OnBehalf
+lazy from thidua.tlog.notes import Checkpoint
 
 
 class Findings:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.audit.caveats import Caveat, Severity, printable
 from thidua.audit.workers import entries_of
@@ -18,19 +20,13 @@ from thidua.errors import ThiduaError
 from thidua.given_files import LARGE_FILE, read_file
 from thidua.honours.decisions import SignedSheet, match_records
 from thidua.honours.evaluation import count_awards, evaluate
-from thidua.honours.frozen import read_frozen
+from thidua.honours.frozen import DecidedRecord, FrozenSheet, read_frozen
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
 from thidua.signing import payload_of
 from thidua.tlog.faults import GivenFileUnreadableError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from thidua.audit.findings import Findings
-    from thidua.honours.frozen import DecidedRecord, FrozenSheet
-    from thidua.honours.records import Record
+lazy from thidua.audit.findings import Findings
+lazy from thidua.honours.records import Record
 
 _TYPES: Final = wire_names(u.HonourRulesSetV2, u.HonoursDecidedV2, u.RegistryEventWithdrawn)
 _LONGEST_FINDING: Final = 500

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple, Protocol
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager
+from typing import NamedTuple, Protocol
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-    from contextlib import AbstractContextManager
+lazy from thidua.audit.paper_differences import Difference, FilledBlank
+lazy from thidua.audit.paper_files import Content, Paper
+lazy from thidua.audit.verified_archive import HeldFolder
 
-    from thidua.audit.paper_differences import Difference, FilledBlank
-    from thidua.audit.paper_files import Content, Paper
-    from thidua.audit.verified_archive import HeldFolder
-
-    Inspecting = Callable[[HeldFolder], AbstractContextManager["Inspection"]]
+type Inspecting = Callable[[HeldFolder], AbstractContextManager["Inspection"]]
 
 
 class Step(NamedTuple):

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from importlib.metadata import EntryPoint, entry_points
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from thidua.audit.verifying import Task
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 
 def task_with_installed_rules(folder: Path, policy: Policy) -> Task:

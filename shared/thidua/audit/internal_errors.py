@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import traceback
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 UNEXPECTED_ERRORS: Final = (LookupError, ValueError, TypeError, AttributeError, ArithmeticError)
 """What code raises for data that it did not expect."""

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.clock import LOCAL, end_of_local_day, parse_rfc3339, to_ms
 from thidua.errors import RejectError
 from thidua.language import both
 from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _POSITION: Final = re.compile(r"[1-9][0-9]{0,15}", re.ASCII)
 _DAY: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)

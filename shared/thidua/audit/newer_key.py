@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.audit.caveats import Caveat
 from thidua.language import Bilingual
 from thidua.tlog.log_keys import is_superseded, read_log_keys
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from thidua.tlog.notes import NoteKey
+lazy from thidua.tlog.notes import NoteKey
 
 # The newer fingerprint is deliberately left out: one that comes from the archive proves nothing.
 NEWER_KEY: Final = Bilingual(

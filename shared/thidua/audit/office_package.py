@@ -5,14 +5,12 @@ from __future__ import annotations
 import posixpath
 import re
 import unicodedata
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from collections.abc import Iterable, Mapping
+from typing import Final, Literal, NamedTuple
 from xml.etree.ElementTree import Element, TreeBuilder
 from xml.parsers import expat
 
 from thidua.excel.scanning import parse_xml
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 Place = Literal["body", "row", "header", "footer", "hidden", "deleted", "box", "note", "object"]
 MIN_POINTS: Final = 6

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from operator import eq
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.audit.caveats import printable
 from thidua.language import both, concat, join
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from thidua.audit.office_package import Line
+lazy from thidua.audit.office_package import Line
 
 _MAX_LISTED: Final = 20
 _MAX_LINE: Final = 500

@@ -7,9 +7,10 @@ import hashlib
 import io
 import re
 import stat
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.audit.caveats import printable
 from thidua.audit.office_package import Line, Package
@@ -21,9 +22,6 @@ from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 _OFFICE_SUFFIXES: Final = (".docx", ".xlsx")
 _OTHER_OFFICE_SUFFIXES: Final = (".doc", ".xls", ".odt", ".ods", ".rtf")

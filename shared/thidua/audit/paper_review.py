@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
 
-from thidua.audit.causes import Loss
+from thidua.audit.causes import Causes, Loss
 from thidua.audit.caveats import Caveat, Severity, printable
 from thidua.audit.paper_differences import Difference, FilledBlank
 from thidua.language import Language, both, concat, in_language
 from thidua.tlog.merkle import HASH_SIZE
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.audit.causes import Causes
-    from thidua.audit.inspection import Change, Inspection, Overtaken, RebuiltPaper
-    from thidua.audit.paper_files import Paper
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.audit.inspection import Change, Inspection, Overtaken, RebuiltPaper
+lazy from thidua.audit.paper_files import Paper
+lazy from thidua.tlog.tiles import TileFolder
 
 State = Literal[
     "continued", "disagrees", "restored", "beyond-copy", "other-log", "unreadable", "not-checked"

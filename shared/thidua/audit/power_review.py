@@ -7,22 +7,17 @@ clock.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from thidua.audit.caveats import MAX_RESULTS, Caveat, affected_results, format_time
 from thidua.clock import to_ms
-from thidua.contracts import Scope
+from thidua.contracts import Event, Scope
 from thidua.contracts import units as u
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import judged_by
 from thidua.deciding.root_keys import is_root_key_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.contracts import Event
-    from thidua.log.entry import Entry
+lazy from thidua.log.entry import Entry
 
 
 @dataclass(slots=True)

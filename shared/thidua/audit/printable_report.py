@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Sequence
+from datetime import datetime
 from difflib import SequenceMatcher
 from importlib.metadata import version
 from importlib.resources import files
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 from xml.etree.ElementTree import Element, SubElement, tostring
 
-from thidua.audit.caveats import Severity
+from thidua.audit.caveats import Concern, Severity
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.audit.coverage import summarise_coverage
 from thidua.audit.paper_differences import (
@@ -32,17 +34,11 @@ from thidua.audit.verdict import (
     verdict_paragraphs,
 )
 from thidua.language import Language, both, concat, in_language
+lazy from thidua.audit.inspection import Change
+lazy from thidua.audit.paper_review import PaperCheck
+lazy from thidua.audit.verifying import Verified
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from datetime import datetime
-
-    from thidua.audit.caveats import Concern
-    from thidua.audit.inspection import Change
-    from thidua.audit.paper_review import PaperCheck
-    from thidua.audit.verifying import Verified
-
-    _Row = Sequence[str | list[str]]
+type _Row = Sequence[str | list[str]]
 
 REBUILT_FOLDER: Final = "rebuilt"
 _TITLE: Final = both("BÁO CÁO KẾT QUẢ KIỂM TRA SỔ THI ĐUA", "AUDIT REPORT ON THE EMULATION LOG")

@@ -11,14 +11,16 @@ from __future__ import annotations
 
 import json
 import unicodedata
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
-from thidua.audit.causes import Loss
+from thidua.audit.causes import Cause, Causes, Loss
 from thidua.audit.caveats import (
     CLOCK_TOLERANCE_MS,
     Caveat,
+    Concern,
     Severity,
     affected_results,
     format_time,
@@ -27,38 +29,25 @@ from thidua.audit.caveats import (
 )
 from thidua.audit.repair.concerns import name_silent_office
 from thidua.audit.repair.lost_events import FirstArrival
-from thidua.audit.repair.review import RepairReview
+from thidua.audit.repair.review import AuditedLog, RepairReview
 from thidua.audit.summaries import describe_event, format_day, office_names
-from thidua.client.receipts import DOOR, hash_in
+from thidua.client.receipts import DOOR, ReceiptClaims, hash_in
 from thidua.clock import format_ms, from_ms, parse_ms, to_ms
-from thidua.contracts import CONTRACTS, SERVICES, service_of
-from thidua.contracts.envelope import EnvelopeError, FormError, read_envelope
+from thidua.contracts import CONTRACTS, SERVICES, Event, service_of
+from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, read_envelope
 from thidua.deciding import Refused
 from thidua.deciding.log_control import LOG_CONTROL_EVENTS
 from thidua.deciding.log_index import judged_by, open_jws, service_key_id, service_source
-from thidua.deciding.state import CycleAtRestError
+from thidua.deciding.state import CycleAtRestError, Folded
 from thidua.errors import RejectError
 from thidua.language import Bilingual, Language, both, concat, in_language
 from thidua.refusals import CATALOGUE, Code, Stage
-from thidua.signing import VerifyingKey, parse_jws, parse_payload
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.audit.causes import Cause, Causes
-    from thidua.audit.caveats import Concern
-    from thidua.audit.repair.log_tail import Logged
-    from thidua.audit.repair.review import AuditedLog
-    from thidua.client.receipt_files import KeptReceipts
-    from thidua.client.receipts import ReceiptClaims
-    from thidua.contracts import Event
-    from thidua.contracts.envelope import Envelope
-    from thidua.deciding.registry import Key
-    from thidua.deciding.state import Folded
-    from thidua.log.entry import Entry
-    from thidua.signing import ParsedJws
-
+from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.audit.repair.log_tail import Logged
+lazy from thidua.client.receipt_files import KeptReceipts
+lazy from thidua.deciding.registry import Key
+lazy from thidua.log.entry import Entry
 
 _UNPROVEN: Final = Bilingual(
     "có biên nhận chưa đối chiếu được với bản sao này",

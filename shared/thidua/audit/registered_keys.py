@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Final, NamedTuple
 
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
@@ -15,15 +17,9 @@ from thidua.contracts.units import (
 )
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import MalformedError
-from thidua.log.entry import EntryError, read_entry
+from thidua.log.entry import Entry, EntryError, read_entry
 from thidua.signing import payload_of
 from thidua.tlog.tiles import TileFolder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from thidua.log.entry import Entry
 
 
 class KeyLine(NamedTuple):

@@ -12,8 +12,9 @@ from __future__ import annotations
 
 import json
 from collections import deque
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from thidua.audit.authentic import Authenticity
 from thidua.audit.differences import describe_differences
@@ -36,11 +37,7 @@ from thidua.language import both, concat, english
 from thidua.log.entry import Entry, write_refused
 from thidua.refusals import Code
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 
 class NotFollowingError(RejectError):

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from pathlib import Path
+from typing import Any, Final, NamedTuple
 
 from thidua.audit.causes import Causes
 from thidua.audit.caveats import Caveat, CaveatList, Severity, short_type
@@ -18,20 +20,13 @@ from thidua.audit.repair.wording import describe_unexamined
 from thidua.audit.seen_review import SeenReview
 from thidua.audit.timing_review import TimingReview
 from thidua.client.receipt_files import KeptReceipts
-from thidua.log.entry import arrival_of
+from thidua.log.entry import Entry, arrival_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-from thidua.tlog.tiles import WIDTH
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.audit.paper_files import Paper
-    from thidua.deciding.log_index import Opened
-    from thidua.deciding.state import Folded
-    from thidua.log.entry import Entry
-    from thidua.tlog.tiles import TileFolder
+from thidua.tlog.tiles import WIDTH, TileFolder
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.audit.paper_files import Paper
+lazy from thidua.deciding.log_index import Opened
+lazy from thidua.deciding.state import Folded
 
 
 @dataclass(frozen=True, slots=True)

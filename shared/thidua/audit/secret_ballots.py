@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.audit.checks import Verdict
 from thidua.audit.internal_errors import InternalError
@@ -13,7 +15,7 @@ from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import ThiduaError
 from thidua.language import both, message_of
-from thidua.log.entry import read_entry
+from thidua.log.entry import Entry, read_entry
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import payload_of
 from thidua.tlog.faults import ArchiveUnreadableError
@@ -25,13 +27,7 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.setup import answers_of
 from thidua.voting.verifying import Verified, verify_archive
 from thidua.worker_pools import WorkerLostError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from thidua.audit.findings import Findings
-    from thidua.log.entry import Entry
+lazy from thidua.audit.findings import Findings
 
 CHECK: Final = "V16"
 _SECRET_BALLOT_TYPES: Final = re.compile(

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-from thidua.audit.causes import Loss
+from thidua.audit.causes import Causes, Loss
 from thidua.audit.caveats import Caveat, Severity
 from thidua.audit.summaries import office_name, office_names
 from thidua.clock import to_ms
 from thidua.language import both
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from thidua.audit.authentic import Authenticity
-    from thidua.audit.causes import Causes
-    from thidua.contracts import Event
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.contracts import Event
+lazy from thidua.tlog.tiles import TileFolder
 
 _MAX_NAMED: Final = 10
 

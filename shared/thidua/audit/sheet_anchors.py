@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
+from collections.abc import Mapping
 from itertools import accumulate
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from xml.etree.ElementTree import Element
 
 from thidua.audit.office_package import EMU_PER_POINT, number_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _CELLS: Final = range(2**20)
 _POINTS_PER_CHARACTER: Final = 5.25

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
+lazy from xml.etree.ElementTree import Element
 
 from thidua.audit.colours import (
     BLACK,
@@ -14,9 +15,6 @@ from thidua.audit.colours import (
     read_theme,
     tinted,
 )
-
-if TYPE_CHECKING:
-    from xml.etree.ElementTree import Element
 
 _THEME_ORDER: Final = (
     "lt1", "dk1", "lt2", "dk2", "accent1", "accent2", "accent3", "accent4", "accent5", "accent6", "hlink", "folHlink",

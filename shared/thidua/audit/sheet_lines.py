@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from decimal import ROUND_HALF_UP, Decimal
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 from xml.etree.ElementTree import Element
 
 from thidua.audit.colours import BLACK, WHITE, Colour, is_legible
-from thidua.audit.office_package import MIN_POINTS, is_on, make_lines, number_of
+from thidua.audit.office_package import MIN_POINTS, Line, Package, is_on, make_lines, number_of
 from thidua.audit.sheet_anchors import read_axes
 from thidua.audit.sheet_colours import SheetColours
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.audit.office_package import Line, Package
 
 _BUILT_IN_FORMATS: Final = {
     "0": "General",

@@ -10,21 +10,17 @@ import dataclasses
 import io
 import pickle
 import weakref
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
+from datetime import datetime
 from functools import cache
 from tempfile import TemporaryFile
 from types import MappingProxyType
-from typing import IO, TYPE_CHECKING, Any, Final, TypeVar
+from typing import IO, Any, Final, TypeVar
 
 from thidua.deciding.state import Folded
 from thidua.temporary import TemporaryFileError, temporary_folder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from thidua.deciding import Judge
+lazy from thidua.deciding import Judge
 
 S = TypeVar("S")
 

@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping, Sequence
+from typing import Final
 
-from thidua.audit.caveats import Severity, printable, short_type
-from thidua.audit.checks import CHECKS, Verdict
+from thidua.audit.caveats import Caveat, Severity, printable, short_type
+from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.clock import LOCAL, from_ms
 from thidua.errors import ThiduaError
 from thidua.language import Bilingual, both, concat, fill
 from thidua.log.entry import read_entry
 from thidua.signing import parse_payload, payload_of
 from thidua.words.events import EVENT_NAMES
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.audit.caveats import Caveat
-    from thidua.audit.checks import Result
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.tlog.tiles import TileFolder
 
 _NOUNS: Final = {
     "vote-cast": Bilingual("Phiếu biểu quyết", "vote"),

@@ -8,7 +8,9 @@ clock or an outage; both together rarely do.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Callable, Iterator, Mapping
+from datetime import datetime
+from typing import Any, Final, NamedTuple
 
 from thidua.audit.caveats import (
     CLOCK_TOLERANCE_MS,
@@ -22,7 +24,7 @@ from thidua.audit.caveats import (
 )
 from thidua.audit.summaries import describe_event, office_names
 from thidua.clock import from_ms, local_day, to_ms
-from thidua.contracts import CONTRACTS, Scope, service_of
+from thidua.contracts import CONTRACTS, Event, EventData, Scope, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -32,19 +34,12 @@ from thidua.deciding.arrivals import AHEAD_MS
 from thidua.deciding.log_index import judged_by
 from thidua.deciding.registry import regulation_in_force
 from thidua.deciding.service_keys import registers_service_key
-from thidua.deciding.state import CycleAtRestError, registry_of
+from thidua.deciding.state import CycleAtRestError, Folded, registry_of
 from thidua.language import both, concat, fill
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from datetime import datetime
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.contracts import Event, EventData
-    from thidua.contracts.base import Deadline
-    from thidua.deciding.state import Folded
-    from thidua.log.entry import Entry
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.contracts.base import Deadline
+lazy from thidua.log.entry import Entry
 
 DAY_MS: Final = 86_400_000
 _MAX_DIFFERENCE_MS: Final = 3650 * DAY_MS

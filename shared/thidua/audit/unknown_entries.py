@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.audit.caveats import Caveat, Severity, printable, short_type
 from thidua.contracts import CONTRACTS, wire_names
@@ -13,14 +14,9 @@ from thidua.contracts.envelope import type_of
 from thidua.deciding.judge_versions import NEWEST
 from thidua.errors import ThiduaError
 from thidua.language import both
-from thidua.log.entry import read_entry
+from thidua.log.entry import Entry, read_entry
 from thidua.signing import payload_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from thidua.log.entry import Entry
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.tlog.tiles import TileFolder
 
 _ACTIVATIONS: Final = wire_names(u.JudgeActivatedV2)
 _POSSIBLE_CAUSES: Final = frozenset(

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import shlex
 from collections import Counter
-from typing import TYPE_CHECKING
 
 from thidua.audit.checks import Verdict
 from thidua.audit.coverage import summarise_coverage
 from thidua.language import both, concat, join
-
-if TYPE_CHECKING:
-    from thidua.audit.caveats import Caveat
-    from thidua.audit.inspection import Change
-    from thidua.audit.paper_review import PaperCheck
-    from thidua.audit.verifying import Verified
+lazy from thidua.audit.caveats import Caveat
+lazy from thidua.audit.inspection import Change
+lazy from thidua.audit.paper_review import PaperCheck
+lazy from thidua.audit.verifying import Verified
 
 _NEEDS_INPUT = {
     "V18": both(

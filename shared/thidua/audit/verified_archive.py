@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
 from thidua.given_files import read_file
@@ -14,11 +15,7 @@ from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
 from thidua.tlog.proofs import EntryProof, prove
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, check_levels, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.tlog.policy import Policy, Quorum
+lazy from thidua.tlog.policy import Policy, Quorum
 
 NEWEST: Final = "checkpoint"
 

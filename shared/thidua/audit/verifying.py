@@ -8,7 +8,7 @@ from concurrent.futures import Future, as_completed
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.audit import workers as parts
 from thidua.audit.caveats import Caveat, Severity
@@ -19,13 +19,13 @@ from thidua.audit.honours import check_workbooks
 from thidua.audit.newer_key import find_newer_key
 from thidua.audit.paper_review import PaperCheck, check_texts
 from thidua.audit.receipt_review import unused_file_caveats
-from thidua.audit.registered_keys import keys_of
+from thidua.audit.registered_keys import KeyLine, keys_of
 from thidua.audit.review import NO_EVIDENCE, OnBehalf, PublisherEvidence
 from thidua.audit.secret_ballots import hold_secret_ballots, telling_part
 from thidua.audit.summaries import results_of_log, summarise
 from thidua.audit.unknown_entries import UnknownEntry, find_unknown_entry
 from thidua.audit.verified_archive import hold as hold_archive
-from thidua.audit.workers import Held, WorkerFindings
+from thidua.audit.workers import Held, Rebuilding, WorkerFindings
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import ThiduaError
 from thidua.given_files import read_file
@@ -42,13 +42,9 @@ from thidua.tlog.prints import FOLDER, PublishedPrints, compare, read_prints
 from thidua.tlog.release_ranges import UPGRADE_ADVICE, name_release_range
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH, TileFolder, read_inside
 from thidua.worker_pools import reporting_lost_workers, usable_cores
-
-if TYPE_CHECKING:
-    from thidua.audit.coverage import OfficeCoverage
-    from thidua.audit.inspection import Inspecting, Step, Year
-    from thidua.audit.registered_keys import KeyLine
-    from thidua.audit.workers import Rebuilding
-    from thidua.deciding import Judge
+lazy from thidua.audit.coverage import OfficeCoverage
+lazy from thidua.audit.inspection import Inspecting, Step, Year
+lazy from thidua.deciding import Judge
 
 SHARE: Final = 4096
 """The number of entries in one unit of work; a multiple of the bundle width."""

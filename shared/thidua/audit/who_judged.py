@@ -8,19 +8,15 @@ Without this check, either lie would let it record an event that the rules forbi
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from thidua.contracts import service_of
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.genesis import FoundingRule
 from thidua.deciding.judge_versions import may_decide
 from thidua.language import both, concat
 from thidua.refusals import CATALOGUE, Stage
-
-if TYPE_CHECKING:
-    from thidua.deciding.log_index import Opened
-    from thidua.deciding.registry import Registry
-    from thidua.log.entry import Entry
+lazy from thidua.deciding.log_index import Opened
+lazy from thidua.deciding.registry import Registry
+lazy from thidua.log.entry import Entry
 
 
 class WhoJudged:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
+lazy from xml.etree.ElementTree import Element
 
 from thidua.audit.colours import (
     BLACK,
@@ -16,9 +17,6 @@ from thidua.audit.colours import (
     read_theme,
     tinted,
 )
-
-if TYPE_CHECKING:
-    from xml.etree.ElementTree import Element
 
 _LAYERS: Final = ("highlight", "rPr", "pPr", "tcPr", "tblPr")
 """What can have a fill, from the front to the back."""

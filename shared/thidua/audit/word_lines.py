@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import Final, NamedTuple
+lazy from xml.etree.ElementTree import Element
 
-from thidua.audit.office_package import EMU_PER_POINT, MIN_POINTS, is_on, make_lines, number_of
+from thidua.audit.office_package import (
+    EMU_PER_POINT,
+    MIN_POINTS,
+    Line,
+    Package,
+    Place,
+    is_on,
+    make_lines,
+    number_of,
+)
 from thidua.audit.word_colours import Paint, WordColours
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from xml.etree.ElementTree import Element
-
-    from thidua.audit.office_package import Line, Package, Place
 
 _SIGNS: Final = {
     "tab": " ",

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 import shutil
 import zlib
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 from zipfile import BadZipFile, ZipFile
 
 from thidua.language import both, concat, english
@@ -16,9 +17,6 @@ from thidua.tlog.log_keys import LOG_KEYS
 from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import CHECKPOINT, ENTRIES, KEPT, TILES
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _ARCHIVE_PATH: Final = re.compile(
     rf"{CHECKPOINT}|{LOG_KEY}|{LOG_KEYS}|({KEPT}|{PRINTS})/[0-9]{{12}}({re.escape(PACK)})?"

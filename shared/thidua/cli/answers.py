@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from enum import IntEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import typer
 
@@ -23,7 +24,7 @@ from thidua.client.identity import (
     UnsetError,
     find_identity,
 )
-from thidua.client.outbox import NotInOutboxError, State
+from thidua.client.outbox import Item, NotInOutboxError, Outbox, State
 from thidua.client.results import blocked_reason
 from thidua.errors import MalformedError, RejectError, RetryError, SignatureError, ThiduaError
 from thidua.language import Message, both, concat, join
@@ -32,12 +33,7 @@ from thidua.refusals import CATALOGUE
 from thidua.refusals.fact_words import expectation
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import PolicyFileError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from thidua.client.outbox import Item, Outbox
-    from thidua.client.publisher_client import PublisherClient
+lazy from thidua.client.publisher_client import PublisherClient
 
 SCHEMA_VERSION: Final = 1
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import atexit
 import gc
 import sys
+from collections.abc import Mapping
 from contextlib import suppress
 from importlib import import_module
 from importlib.metadata import PackageNotFoundError, entry_points, version
@@ -25,8 +26,6 @@ from thidua.language import both, concat
 from thidua.operating_system import write_every_letter
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     app: typer.Typer
     """All of the library's commands; built on first access."""
 

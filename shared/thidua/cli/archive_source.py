@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import typer
 
 from thidua.audit.internal_errors import InternalError, naming_internal_errors
-from thidua.audit.verifying import policy_in
+from thidua.audit.verifying import Verified, policy_in
 from thidua.audit.zip_archive import extract_archive
 from thidua.cli.progress import progress_bar
 from thidua.cli.terminal import echo
@@ -26,14 +27,8 @@ from thidua.tlog.key_fingerprint import (
     parse_key_fingerprint,
     require_fingerprint,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from contextlib import AbstractContextManager
-
-    from thidua.audit.download import RemoteArchive
-    from thidua.audit.verifying import Verified
-    from thidua.tlog.policy import Policy
+lazy from thidua.audit.download import RemoteArchive
+lazy from thidua.tlog.policy import Policy
 
 EXIT_FAILS: Final = 4
 EXIT_NOT_CHECKED: Final = 9

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from itertools import count
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.audit.download import CopyNotContinuedError
 from thidua.audit.installed import task_with_installed_rules
 from thidua.audit.paper_files import (
+    Paper,
     is_paper_file,
     list_evidence,
     parse_codes,
@@ -39,12 +41,7 @@ from thidua.tlog.faults import ArchiveFaultError, GivenFileUnreadableError
 from thidua.tlog.key_fingerprint import parse_key_fingerprint
 from thidua.tlog.log_keys import read_log_keys, update_policy_file
 from thidua.tlog.tiles import CHECKPOINT
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from thidua.audit.paper_files import Paper
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 _ARCHIVE_FOLDER: Final = "archive"
 _POLICY_FILE: Final = "policy.txt"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -50,11 +50,9 @@ from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.voting.canonical import hex_hash
 from thidua.voting.group import BELENIOS_2048 as GROUP
-
-if TYPE_CHECKING:
-    from thidua.client.publisher_client import PublisherClient
-    from thidua.custody.election_state import ElectionEvents
-    from thidua.voting.election import Election
+lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.custody.election_state import ElectionEvents
+lazy from thidua.voting.election import Election
 
 app = typer.Typer(
     help=both(

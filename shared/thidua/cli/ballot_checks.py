@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -40,7 +40,7 @@ from thidua.cli.custody import (
 from thidua.cli.help import command_help
 from thidua.cli.private_files import write_new
 from thidua.cli.receipts import token_in
-from thidua.client.receipts import check_receipt, door_key, parse_receipt
+from thidua.client.receipts import ReceiptClaims, check_receipt, door_key, parse_receipt
 from thidua.contracts import secret_ballots as s
 from thidua.custody.choices import WORDS, marks_in
 from thidua.custody.recount import check_fixed, check_roll
@@ -55,13 +55,10 @@ from thidua.voting.ballots import check_ballot, read_ballot
 from thidua.voting.canonical import hex_hash, integer, items, members, parse, string
 from thidua.voting.challenge import check_challenge
 from thidua.voting.faults import BallotFaultError
-
-if TYPE_CHECKING:
-    from thidua.audit.verified_archive import HeldFolder
-    from thidua.client.receipts import ReceiptClaims
-    from thidua.custody.election_state import ElectionEvents
-    from thidua.voting.election import Election
-    from thidua.voting.questions import Choice
+lazy from thidua.audit.verified_archive import HeldFolder
+lazy from thidua.custody.election_state import ElectionEvents
+lazy from thidua.voting.election import Election
+lazy from thidua.voting.questions import Choice
 
 MAX_CHALLENGE_BYTES = 500_000
 

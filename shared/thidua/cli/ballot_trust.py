@@ -2,32 +2,26 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import typer
 
 from thidua.atomic_files import write_whole
-from thidua.audit.download import connect
+from thidua.audit.download import RemoteArchive, connect
 from thidua.audit.verifying import policy_in
 from thidua.cli.answers import note
 from thidua.cli.archive_source import is_url
 from thidua.cli.terminal import localised
-from thidua.client.identity import UnsetError
+from thidua.client.identity import Identity, UnsetError
 from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.network import Transport
 from thidua.tlog.key_fingerprint import find_policy, parse_key_fingerprint, require_fingerprint
 from thidua.tlog.log_keys import is_superseded, read_log_keys, update_policy_file
-from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from contextlib import AbstractContextManager
-
-    from thidua.audit.download import RemoteArchive
-    from thidua.client.identity import Identity
-    from thidua.tlog.notes import NoteKey
-    from thidua.tlog.policy import Policy
+from thidua.tlog.policy import Policy, write_policy
+lazy from thidua.tlog.notes import NoteKey
 
 _QUESTION: Final = both(
     "Mã nhận dạng sổ (7 hoặc 8 nhóm ký tự, trong biên bản mới nhất)",

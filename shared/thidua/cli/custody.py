@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from importlib.metadata import entry_points
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import typer
 
@@ -23,8 +24,8 @@ from thidua.cli.answers import (
 )
 from thidua.cli.ballot_trust import archive_address, policy_file
 from thidua.cli.terminal import ask_secret
-from thidua.client.outbox import State
-from thidua.custody.election_state import ElectionEvents, told_of
+from thidua.client.outbox import Item, State
+from thidua.custody.election_state import ElectionEvents, SecretBallots, told_of
 from thidua.custody.key_store import passphrase_in_store
 from thidua.custody.sealing import STRONG, Cost
 from thidua.custody.verified_log import events_in, held_log
@@ -36,17 +37,11 @@ from thidua.language import both, concat
 from thidua.network import Transport
 from thidua.signing.strict_json import parse_payload
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from thidua.audit.verified_archive import HeldFolder
-    from thidua.client.identity import Identity
-    from thidua.client.outbox import Item
-    from thidua.client.publisher_client import PublisherClient
-    from thidua.contracts.base import EventData
-    from thidua.custody.election_state import SecretBallots
-    from thidua.voting.election import Election
+lazy from thidua.audit.verified_archive import HeldFolder
+lazy from thidua.client.identity import Identity
+lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.contracts.base import EventData
+lazy from thidua.voting.election import Election
 
 MAX_PASSPHRASE_BYTES: Final = 1024
 COST: Cost = STRONG

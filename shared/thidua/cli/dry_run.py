@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import asdict, replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.cli.answers import Exit, note, show
 from thidua.client.trial import try_event
 from thidua.language import both, concat, join
-
-if TYPE_CHECKING:
-    from thidua.client.outgoing import Outgoing
-    from thidua.client.publisher_client import PublisherClient
+lazy from thidua.client.outgoing import Outgoing
+lazy from thidua.client.publisher_client import PublisherClient
 
 _LABELS: Final = {
     "would-be-recorded": both("sẽ được ghi", "would be recorded"),

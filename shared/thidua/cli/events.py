@@ -7,7 +7,7 @@ import sys
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -45,9 +45,7 @@ from thidua.language import both, concat, english, message_of
 from thidua.os_errors import os_reason
 from thidua.refusals import Code
 from thidua.text_files import as_utf8, has_lost_letters
-
-if TYPE_CHECKING:
-    from thidua.client.outbox import Item
+lazy from thidua.client.outbox import Item
 
 MAX_EVENTS = 1000
 """The maximum number of events in one file."""

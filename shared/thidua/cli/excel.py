@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from itertools import product
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 from pydantic import ValidationError
@@ -26,10 +26,8 @@ from thidua.excel.importing import UNSENT, OutboxSending, Sent, require_one_vers
 from thidua.excel.rules import Kind, Named, RawEvent, Rules, gather, read_events
 from thidua.given_files import read_file
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from thidua.excel.checking import Report
-    from thidua.excel.workbook_rules import RulesOf
+lazy from thidua.excel.checking import Report
+lazy from thidua.excel.workbook_rules import RulesOf
 
 MAX_FILE_BYTES = 64_000_000
 

@@ -9,11 +9,12 @@ from __future__ import annotations
 import json
 import sys
 import time
+from collections.abc import Callable
 from contextlib import closing
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import typer
 
@@ -33,11 +34,7 @@ from thidua.contracts.units import InvitationAccepted
 from thidua.language import both, concat
 from thidua.signing import Algorithm, SigningKey
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.client.client_proof import ClientProof
+lazy from thidua.client.client_proof import ClientProof
 
 _POLL_SECONDS: Final = 1.0
 _CATCH_UP_SECONDS: Final = 15.0

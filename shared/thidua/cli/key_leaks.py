@@ -6,7 +6,7 @@ from contextlib import closing
 from datetime import date, datetime
 from hashlib import sha256
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import typer
 from pydantic import TypeAdapter
@@ -31,13 +31,10 @@ from thidua.cli.answers import (
 from thidua.cli.custody import publish
 from thidua.cli.help import command_help
 from thidua.client.answers import has_fields
-from thidua.client.door_client import DoorBusyError
+from thidua.client.door_client import DoorBusyError, DoorClient
 from thidua.client.key_leak import Credential, KeyLeak
 from thidua.contracts.units import KeyRevoked
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import DoorClient
 
 _NOTES: Final = {
     "recorded": both("Sổ đã ghi nhận việc lộ khóa này.", "The log already has this leak."),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
@@ -33,17 +33,14 @@ from thidua.cli.join import join
 from thidua.cli.key_leaks import leaked
 from thidua.cli.key_registering import register
 from thidua.cli.private_files import write_new
-from thidua.client.identity import change_settings, of_form, read_key
+from thidua.client.identity import Identity, change_settings, of_form, read_key
 from thidua.client.outbox import State
 from thidua.contracts import SERVICES
 from thidua.contracts.units import KeyRotated
 from thidua.language import both, concat
 from thidua.ownership import copy_owner
 from thidua.signing import Algorithm, SigningKey, possession_proof
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import DoorClient
-    from thidua.client.identity import Identity
+lazy from thidua.client.door_client import DoorClient
 
 app = typer.Typer(
     help=both(

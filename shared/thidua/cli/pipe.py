@@ -8,13 +8,11 @@ import select
 import stat
 import struct
 import sys
+from collections.abc import Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.cli.answers import Exit
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _POLL_MS: Final = 10
 _POLLS: Final = 100

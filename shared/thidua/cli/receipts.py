@@ -7,7 +7,7 @@ import re
 from contextlib import closing, suppress
 from importlib.metadata import entry_points
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
@@ -40,9 +40,7 @@ from thidua.os_errors import os_reason
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import Algorithm, VerifyingKey
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from thidua.client.identity import Identity
+lazy from thidua.client.identity import Identity
 
 _HASH = re.compile(r"[A-Za-z0-9_-]{43}")
 _ALLOW_LEADING_HYPHEN = {"ignore_unknown_options": True}

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -15,13 +16,9 @@ from thidua.custody.trustee import TrusteeDesk
 from thidua.custody.verified_log import root_at
 from thidua.errors import RejectError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.client.identity import Identity
-    from thidua.custody.election_state import ElectionEvents
-    from thidua.voting.rounds import Place
+lazy from thidua.client.identity import Identity
+lazy from thidua.custody.election_state import ElectionEvents
+lazy from thidua.voting.rounds import Place
 
 Office = Annotated[
     str | None,

@@ -5,16 +5,14 @@ from __future__ import annotations
 import os
 import re
 import sys
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import typer
 
 from thidua.errors import RejectError
 from thidua.language import Language, both, concat, in_language, message_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 LANGUAGE_VARIABLE: Final = "THIDUA_LANGUAGE"
 LANGUAGE_FLAG: Final = "--language"

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Mapping
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from pydantic import Field, StringConstraints
 
@@ -12,9 +13,6 @@ from thidua.clock import WallClock
 from thidua.contracts.base import Value
 from thidua.signing import SigningKey, sign
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 ACCESS_HEADER: Final = "thidua-access"
 CLIENT_TOKEN_HEADER: Final = "thidua-client-token"  # noqa: S105 - a name

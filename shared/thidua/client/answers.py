@@ -7,9 +7,12 @@ expected document, or a problem with one of our refusal codes. Every release has
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+
+lazy import httpx
 
 from thidua.client.access import ACCESS_HEADER, READ_TOKEN_PREFIX
 from thidua.client.retry_after import parse_retry_after
@@ -18,11 +21,6 @@ from thidua.errors import RetryError
 from thidua.language import both, concat
 from thidua.network import CertificateError
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    import httpx
 
 _CLOCK_TOLERANCE_SECONDS: Final = 120
 _CREDENTIALS: Final = both(

@@ -3,26 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import AsyncGenerator, Callable, Collection
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, Literal, Self, TypeVar, Unpack, overload
+from typing import Any, Final, Literal, Self, TypeVar, Unpack, overload
+lazy import os
 
 from thidua.client.call import Call, stop_if_cancelled, when_queued
 from thidua.client.client import Attributes, Client, EventT
-from thidua.client.reading import items_of
+from thidua.client.reading import Reading, items_of
 from thidua.client.turns import Line, Workers
-
-if TYPE_CHECKING:
-    import os
-    from collections.abc import AsyncGenerator, Callable, Collection
-
-    from thidua import reads
-    from thidua.client.feed import FeedEvent
-    from thidua.client.reading import Reading
-    from thidua.client.results import Result
-    from thidua.client.trial import Trial
-    from thidua.client.typed_reads import AsOf
-    from thidua.contracts import EventData
-    from thidua.contracts.base import EvidenceV3
+lazy from thidua import reads
+lazy from thidua.client.feed import FeedEvent
+lazy from thidua.client.results import Result
+lazy from thidua.client.trial import Trial
+lazy from thidua.client.typed_reads import AsOf
+lazy from thidua.contracts import EventData
+lazy from thidua.contracts.base import EvidenceV3
 
 ResultT = TypeVar("ResultT")
 

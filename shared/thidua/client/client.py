@@ -5,11 +5,13 @@ from __future__ import annotations
 import math
 import os
 import time
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import replace
+from datetime import date
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, Literal, Self, TypedDict, TypeVar, Unpack, overload
+from typing import Any, Final, Literal, Self, TypedDict, TypeVar, Unpack, overload
 
 import httpx
 
@@ -48,14 +50,9 @@ from thidua.journal import LockedError
 from thidua.language import both
 from thidua.network import CertificateError
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
-    from datetime import date
-
-    from thidua import reads
-    from thidua.client.outbox import Item
-    from thidua.contracts.base import EvidenceV3
+lazy from thidua import reads
+lazy from thidua.client.outbox import Item
+lazy from thidua.contracts.base import EvidenceV3
 
 EventT = TypeVar("EventT", bound=EventData)
 

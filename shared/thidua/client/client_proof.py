@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 import ssl
+from collections.abc import Callable, Generator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import httpx
 
@@ -15,10 +17,6 @@ from thidua.given_files import read_file
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from pathlib import Path
 
 _TOKEN: Final = re.compile(r"[\x21-\x7e]+")
 """The pattern of a bearer token: printable ASCII without spaces, so that it fits in an HTTP header."""

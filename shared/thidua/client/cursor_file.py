@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
@@ -14,9 +14,6 @@ from thidua.operating_system import locked
 from thidua.os_errors import os_reason
 from thidua.ownership import create_for_folder_owner
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 
 class CursorFileError(RejectError):

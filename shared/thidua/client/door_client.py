@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import json
 import uuid
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 from time import monotonic
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 
@@ -32,15 +33,10 @@ from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, RetryError
 from thidua.language import both, concat
 from thidua.network import CertificateError, Transport
-from thidua.signing import parse_jws, sign
+from thidua.signing import SigningKey, parse_jws, sign
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import Checkpoint, read_checkpoint
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from thidua.contracts.envelope import Seen
-    from thidua.signing import SigningKey
+lazy from thidua.contracts.envelope import Seen
 
 JOSE = "application/jose"
 _NO_PROOF = ClientProof()

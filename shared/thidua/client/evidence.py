@@ -11,8 +11,9 @@ from __future__ import annotations
 import hashlib
 import json
 import unicodedata
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from pydantic import Field, StringConstraints, ValidationError
 
@@ -24,9 +25,6 @@ from thidua.language import both, concat
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import ParsedJws, SigningKey, parse_jws, parse_payload, sign
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 UPLOAD: Final = "thidua-upload+jws"
 DOWNLOAD: Final = "thidua-download+jws"

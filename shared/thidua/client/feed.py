@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final, Protocol, Self
+from typing import Any, Final, Protocol, Self
 
 import httpx
 from pydantic import BaseModel, ConfigDict, ValidationError
@@ -26,9 +27,6 @@ from thidua.contracts.units import LogRestored
 from thidua.errors import RejectError, RetryError, StopError, ThiduaError
 from thidua.language import Language, both, concat, in_language
 from thidua.network import Transport
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator
 
 __all__ = [
     "Feed",

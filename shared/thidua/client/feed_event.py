@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from datetime import date
-from typing import TYPE_CHECKING, Any, Protocol, Self
+from typing import Any, Protocol, Self
 
 from pydantic import (
     AwareDatetime,
@@ -18,9 +19,6 @@ from pydantic import (
 
 from thidua.contracts import CONTRACTS, EventData, upcast
 from thidua.contracts.versions import all_wire_names
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 class FeedEvent[DataT](BaseModel):

@@ -10,9 +10,10 @@ from __future__ import annotations
 import re
 import stat
 import tomllib
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.atomic_files import replacing
 from thidua.client.access import sign_session
@@ -27,9 +28,6 @@ from thidua.os_errors import os_reason
 from thidua.refusals.fact_words import expectation
 from thidua.signing import SigningKey
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 NAMES: Final = (
     "origin",

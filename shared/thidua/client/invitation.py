@@ -7,10 +7,11 @@ A link's fragment is the private half of a one-time P-256 key. The site is asked
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from hashlib import sha256
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
 
 import httpx
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -29,11 +30,7 @@ from thidua.language import both, concat
 from thidua.network import CertificateError, Transport
 from thidua.signing import Algorithm, SigningKey
 from thidua.signing.base64url import decode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.client.client_proof import ClientProof
+lazy from thidua.client.client_proof import ClientProof
 
 JOIN_PATH: Final = "/tham-gia"
 SETUP_PATH: Final = "/cai-dat"

@@ -9,18 +9,15 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from pydantic import ValidationError
 
-from thidua.contracts import taken_by
+from thidua.contracts import EventData, taken_by
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.errors import MalformedError, RejectError, SignatureError
 from thidua.language import both, concat
 from thidua.signing import SigningKey, VerifyingKey, check_possession, possession_proof
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
 
 MARK: Final = "thidua-key-1"
 """The prefix of a request line; origin, owner, key id, use, algorithm, public key and proof follow."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.client.door_client import DoorClient
 from thidua.client.holds import Hold
@@ -17,10 +17,8 @@ from thidua.client.outgoing import Outgoing
 from thidua.client.trial import rehearse
 from thidua.language import both
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from thidua.client.outbox_state import Item
-    from thidua.client.publisher_client import PublisherClient
+lazy from thidua.client.outbox_state import Item
+lazy from thidua.client.publisher_client import PublisherClient
 
 SETTLING_TYPE: Final = re.compile(r"(-closed|-concluded|ranking-approved|scores-accepted)\.v\d+$")
 """The event types that close or approve whatever the log has when they arrive."""

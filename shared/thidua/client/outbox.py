@@ -15,12 +15,16 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from datetime import datetime
+from pathlib import Path
+from typing import Any, Final
+lazy import sqlite3
 
 from thidua.client.call import stop_if_cancelled
-from thidua.client.door_client import NoTypeError
+from thidua.client.door_client import NoTypeError, Publisher
 from thidua.client.holds import is_signer_fault
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
 from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
@@ -38,14 +42,6 @@ from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import parse_jws
 from thidua.tlog.notes import Checkpoint, read_checkpoint
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-    from datetime import datetime
-    from pathlib import Path
-
-    from thidua.client.door_client import Publisher
 
 __all__ = [
     "JOURNAL",

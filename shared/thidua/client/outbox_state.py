@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from thidua.client.neutral_names import repeats
 from thidua.clock import parse_rfc3339
@@ -12,9 +13,6 @@ from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import StopError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from datetime import datetime
 
 
 class State(StrEnum):

@@ -10,8 +10,10 @@ from __future__ import annotations
 import json
 import os
 import sqlite3
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.client.outbox_state import Holding, NewerOutboxError
 from thidua.clock import format_instant
@@ -28,10 +30,6 @@ from thidua.language import both, concat
 from thidua.operating_system import open_private
 from thidua.os_errors import os_reason
 from thidua.ownership import create_for_folder_owner
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 STORE: Final = "outbox.sqlite3"
 JOURNAL: Final = "outbox.jsonl"

@@ -14,29 +14,24 @@ import stat
 import struct
 import zipfile
 import zlib
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from datetime import datetime
 from hashlib import sha256
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
+from pathlib import Path
+from typing import Annotated, Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
-from thidua.client.outbox import State
+from thidua.client.outbox import Item, Outbox, State
 from thidua.clock import format_instant
 from thidua.contracts import service_of
 from thidua.contracts.base import Kid, Sha256, Source
 from thidua.contracts.envelope import Envelope, EventHash
 from thidua.errors import MalformedError, RejectError, RetryError, SignatureError
 from thidua.language import both, concat, join
-from thidua.signing import MAX_TOKEN_BYTES, parse_jws, sign
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from datetime import datetime
-    from pathlib import Path
-
-    from thidua.client.door_client import DoorClient, Publisher, Reply
-    from thidua.client.outbox import Item, Outbox
-    from thidua.signing import VerifyingKey
+from thidua.signing import MAX_TOKEN_BYTES, VerifyingKey, parse_jws, sign
+lazy from thidua.client.door_client import DoorClient, Publisher, Reply
 
 PACKAGE_TYP: Final = "thidua-package+jws"
 FORMAT: Final = "thidua-package/1"

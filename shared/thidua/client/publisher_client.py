@@ -10,23 +10,26 @@ from __future__ import annotations
 
 import math
 import time
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 from itertools import takewhile
 from secrets import randbelow
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.client.answers import is_problem
 from thidua.client.door_client import (
     DoorBusyError,
     DoorClient,
     DoorUnreachableError,
+    Publisher,
+    Reply,
 )
 from thidua.client.holds import PENDING, Hold, busy_hold, hold_of, is_signer_fault
 from thidua.client.lost_events import reason_to_hold
 from thidua.client.neutral_names import citations_in
-from thidua.client.outbox import State
+from thidua.client.outbox import Item, Outbox, State, Version
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.outgoing import EventId, Outgoing
 from thidua.contracts import SERVICES, EventData
@@ -37,13 +40,7 @@ from thidua.journal import LockedError
 from thidua.language import both, concat, message_of
 from thidua.refusals import Code, problem
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-
-    from thidua.client.door_client import Publisher, Reply
-    from thidua.client.outbox import Item, Outbox, Version
-    from thidua.tlog.notes import Checkpoint
+lazy from thidua.tlog.notes import Checkpoint
 
 BATCH: Final = 50
 WAIT_SECONDS: Final = 10

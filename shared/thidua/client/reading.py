@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 
 from thidua.client.answers import has_fields
-from thidua.client.door_client import refusal_error
+from thidua.client.door_client import DoorClient, refusal_error
 from thidua.client.holds import is_signer_fault
 from thidua.client.identity import SettingValueError
 from thidua.errors import RejectError, RetryError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.client.door_client import DoorClient
 
 _WITHOUT_DATA: Final = re.compile(
     r"/v1/(archive|checks|entries|event-types|evidence|feed|fingerprints|outcome|publishers|receipts|refusals|status"

@@ -11,8 +11,10 @@ import errno
 import json
 import re
 import stat
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple, NoReturn
+from pathlib import Path
+from typing import Annotated, Final, NamedTuple, NoReturn
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, ValidationError
 
@@ -25,15 +27,9 @@ from thidua.given_files import LARGE_FILE, read_file
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
 from thidua.refusals import Code
-from thidua.signing import parse_jws, parse_payload, sign
+from thidua.signing import ParsedJws, SigningKey, parse_jws, parse_payload, sign
 from thidua.signing.base64url import decode_base64url
 from thidua.text_files import as_utf8
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-    from pathlib import Path
-
-    from thidua.signing import ParsedJws, SigningKey
 
 ARRIVAL_TYP: Final = "thidua-arrival+jws"
 COUNTERSIGNATURE_TYP: Final = "thidua-countersignature+jws"

@@ -12,7 +12,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable
 from hashlib import sha256
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple
+from typing import Annotated, Any, Final, Literal, NamedTuple
 
 from pydantic import BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
@@ -27,13 +27,18 @@ from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
-from thidua.signing import Algorithm, VerifyingKey, parse_jws, parse_payload, sign
+from thidua.signing import (
+    Algorithm,
+    ParsedJws,
+    SigningKey,
+    VerifyingKey,
+    parse_jws,
+    parse_payload,
+    sign,
+)
 from thidua.signing.base64url import encode_base64url
 from thidua.signing.jws import event_hash, payload_of
-
-if TYPE_CHECKING:
-    from thidua.log.entry import Entry
-    from thidua.signing import ParsedJws, SigningKey
+lazy from thidua.log.entry import Entry
 
 RECEIPT_TYP: Final = "thidua-receipt+jws"
 DOOR: Final = "door"

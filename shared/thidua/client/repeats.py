@@ -3,25 +3,21 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Mapping
+from datetime import datetime
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+lazy import sqlite3
 
 from thidua.clock import parse_rfc3339
-from thidua.contracts import event_of
+from thidua.contracts import EventData, event_of
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, ScoringClosed
 from thidua.contracts.versions import all_wire_names
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.late_deliveries import REPLACEABLE
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Mapping
-    from datetime import datetime
-
-    from thidua.client.outgoing import Outgoing
-    from thidua.contracts import EventData
+lazy from thidua.client.outgoing import Outgoing
 
 RETURN_REASON: Final = "Gửi lại một bản đã gửi trước đó"
 """The public reason of the correction with which an outbox returns to an earlier report."""

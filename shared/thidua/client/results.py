@@ -5,15 +5,12 @@ from __future__ import annotations
 import shlex
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from thidua.client.holds import STAYS_QUEUED, Hold, is_signer_fault, problem_reason
-from thidua.client.outbox_state import State
+from thidua.client.outbox_state import Item, State
 from thidua.clock import parse_rfc3339
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from thidua.client.outbox_state import Item
 
 
 @dataclass(frozen=True, slots=True)

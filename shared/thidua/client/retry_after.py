@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from email.utils import mktime_tz, parsedate_tz
-from typing import TYPE_CHECKING
 
 from thidua.clock import WallClock
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def parse_retry_after(headers: Mapping[str, str]) -> float:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, Final, Literal
+from datetime import datetime
+from typing import Any, Final, Literal
 
-from thidua.client.door_client import DoorBusyError, DoorUnreachableError, refusal_error
+from thidua.client.door_client import DoorBusyError, DoorUnreachableError, Reply, refusal_error
 from thidua.client.holds import is_signer_fault, problem_reason
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.results import earlier_refusal_reason
@@ -14,13 +15,8 @@ from thidua.language import both
 from thidua.refusals import Code
 from thidua.signing import payload_of, sign
 from thidua.signing.trial import TRIAL_TYP
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from thidua.client.door_client import Reply
-    from thidua.client.outgoing import Outgoing
-    from thidua.client.publisher_client import PublisherClient
+lazy from thidua.client.outgoing import Outgoing
+lazy from thidua.client.publisher_client import PublisherClient
 
 _ATTEMPTS: Final = 3
 _LATER_CHANGES: Final = both(

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from datetime import date
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple, TypeVar
 from urllib.parse import quote
 
 from pydantic import TypeAdapter, ValidationError
@@ -12,9 +13,6 @@ from pydantic import TypeAdapter, ValidationError
 from thidua import reads
 from thidua.errors import RejectError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 DataT = TypeVar("DataT")
 AsOf = int | date | None

@@ -6,28 +6,24 @@ import hashlib
 import io
 import os
 import unicodedata
+from collections.abc import Callable, Iterable
 from functools import partial
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pydantic import ValidationError
 
 from thidua.client.call import stop_if_cancelled
 from thidua.client.evidence import EvidenceFileError, sha256_of, upload_statement
 from thidua.client.neutral_names import neutral_name
-from thidua.client.uploads import NotTakenError, read_pieces, read_range
+from thidua.client.uploads import EvidenceClient, NotTakenError, read_pieces, read_range
 from thidua.client.validation import FormFaultsError, faults_in
 from thidua.contracts.base import EvidenceV3
 from thidua.errors import RetryError
 from thidua.language import both
 from thidua.os_errors import os_reason
 from thidua.refusals import Code, problem
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from thidua.client.uploads import EvidenceClient
 
 
 class _NotRecordedYetError(RetryError):

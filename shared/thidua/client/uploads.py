@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import hashlib
 import time
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, BinaryIO, Final
+from pathlib import Path
+from typing import Any, BinaryIO, Final
 
 import httpx
 
@@ -20,6 +22,7 @@ from thidua.client.evidence import (
     DownloadStatement,
     EvidenceFileError,
     RequestStatement,
+    UploadStatement,
     say,
     upload_of,
 )
@@ -29,16 +32,10 @@ from thidua.language import both, message_of
 from thidua.network import Transport
 from thidua.os_errors import os_reason
 from thidua.refusals import Code
+lazy from thidua.signing import SigningKey
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-    from pathlib import Path
-
-    from thidua.client.evidence import UploadStatement
-    from thidua.signing import SigningKey
-
-    _ReadRange = Callable[[int, int], Iterable[bytes]]
-    """A function that returns a file's bytes at an offset and of a size."""
+type _ReadRange = Callable[[int, int], Iterable[bytes]]
+"""A function that returns a file's bytes at an offset and of a size."""
 
 UPLOADS: Final = "/v1/evidence/uploads"
 TUS: Final = {"tus-resumable": "1.0.0"}

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.contracts.base import EventData
-    from thidua.contracts.remedy import Bilingual, NoRemedy, Remedy
-    from thidua.words.field_words import FieldWords
+lazy from thidua.contracts.base import EventData
+lazy from thidua.contracts.remedy import Bilingual, NoRemedy, Remedy
+lazy from thidua.words.field_words import FieldWords
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

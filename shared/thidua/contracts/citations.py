@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from pydantic import BaseModel
 
-from thidua.contracts.base import Role
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.contracts.base import EventData
+from thidua.contracts.base import EventData, Role
 
 FILE_HASH: Final = re.compile(r"[0-9a-f]{64}")
 _FILE_FIELDS: Final = frozenset({"evidence", "document", "documents"})

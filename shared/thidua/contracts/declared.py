@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.contracts.registry import CONTRACTS, event_of
-
-if TYPE_CHECKING:
-    from thidua.contracts.about import About
-    from thidua.contracts.base import EventData
+lazy from thidua.contracts.about import About
+lazy from thidua.contracts.base import EventData
 
 
 def _declaration(kind: type[EventData]) -> About:

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Container
 from datetime import date, datetime
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple, cast
+from typing import Annotated, Any, Final, Literal, NamedTuple, cast
 
 from pydantic import (
     AwareDatetime,
@@ -27,9 +28,6 @@ from pydantic_core import SchemaValidator
 from thidua.contracts.base import Code, EventData, Reason, Scope, Source
 from thidua.contracts.registry import CONTRACTS, Event, upcast
 from thidua.text import first_not_nfc, is_nfc
-
-if TYPE_CHECKING:
-    from collections.abc import Container
 
 EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
 SourceDocument = Annotated[str, StringConstraints(min_length=3, max_length=300)]

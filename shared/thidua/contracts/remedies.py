@@ -6,21 +6,17 @@ Each rule states who may do so, until when, and with what effect. It is declared
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from thidua.contracts.base import Scope
+from thidua.contracts.base import EventData, Scope
 from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.contracts.registry import service_of
 from thidua.contracts.remedy import Bilingual, NoRemedy, Remedy
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.contracts.base import EventData
-    from thidua.contracts.withdrawal import Withdrawal
+lazy from thidua.contracts.withdrawal import Withdrawal
 
 __all__ = [
     "REMEDIES",

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, Literal, TypeAlias
+from collections.abc import Mapping, Sequence
+from typing import Final, Literal, TypeAlias
 
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.voting.canonical import parse, string
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.contracts import secret_ballots as s
-    from thidua.voting.election import Election
-    from thidua.voting.questions import Choice
+lazy from thidua.contracts import secret_ballots as s
+lazy from thidua.voting.election import Election
+lazy from thidua.voting.questions import Choice
 
 Mark: TypeAlias = Literal["yes", "no", "none"]
 WORDS: Final[dict[Mark, str]] = {

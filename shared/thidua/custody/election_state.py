@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
+from datetime import datetime
+from typing import Final, NamedTuple, TypeVar
 
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -13,12 +15,7 @@ from thidua.language import both, concat
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import Place, places
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 T = TypeVar("T")
 _UNIT_SOURCE_PREFIX: Final = "/units/"

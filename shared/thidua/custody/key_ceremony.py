@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.contracts import secret_ballots as s
 from thidua.errors import StopError
@@ -11,19 +11,15 @@ from thidua.language import both
 from thidua.voting.canonical import hex_hash
 from thidua.voting.drill import pass_drill
 from thidua.voting.group import BELENIOS_2048 as GROUP
-from thidua.voting.rounds import Published, check_published, check_shares, published
+from thidua.voting.group import RandomSource
+from thidua.voting.rounds import Place, Published, check_published, check_shares, published
 from thidua.voting.sealing import SealedShare, open_share, seal_share
-
-if TYPE_CHECKING:
-    from thidua.contracts.base import EventData
-    from thidua.custody.election_state import ElectionEvents
-    from thidua.custody.trustee import TrusteeDesk
-    from thidua.voting.group import RandomSource
-    from thidua.voting.key_generation import Party
-    from thidua.voting.proofs import Proof
-    from thidua.voting.rounds import Place
-    from thidua.voting.trustees import Trustees
-
+lazy from thidua.contracts.base import EventData
+lazy from thidua.custody.election_state import ElectionEvents
+lazy from thidua.custody.trustee import TrusteeDesk
+lazy from thidua.voting.key_generation import Party
+lazy from thidua.voting.proofs import Proof
+lazy from thidua.voting.trustees import Trustees
 
 _PUBLIC_TEXT_NAMES: Final = ("certificate", "coefexps")
 

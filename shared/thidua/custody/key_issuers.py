@@ -7,14 +7,10 @@ units' names, fill a box with votes that it knows, and read the remaining vote f
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from thidua.audit.authentic import NotAuthenticError
 from thidua.contracts import units as u
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 
 class KeyIssuers:

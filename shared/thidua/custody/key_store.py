@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from typing import Final
+
+lazy from keyring.backend import KeyringBackend
 
 from thidua.errors import RejectError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from keyring.backend import KeyringBackend
 
 SERVICE: Final = "thidua"
 """The service name under which entries are saved in the system key store."""

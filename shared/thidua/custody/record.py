@@ -6,14 +6,12 @@ This history alone determines what the trustee may do next.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from thidua.errors import RejectError, StopError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class Seen(NamedTuple):

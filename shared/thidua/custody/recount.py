@@ -9,7 +9,6 @@ reached.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from thidua.errors import RejectError, RetryError
 from thidua.language import both, concat
@@ -31,11 +30,8 @@ from thidua.voting.rounds import (
     trustees_of,
 )
 from thidua.voting.tally import EncryptedTally, add_up, last_of_each
-from thidua.voting.trustees import read_trustees
-
-if TYPE_CHECKING:
-    from thidua.custody.election_state import ElectionEvents, Vote
-    from thidua.voting.trustees import Trustees
+from thidua.voting.trustees import Trustees, read_trustees
+lazy from thidua.custody.election_state import ElectionEvents, Vote
 
 
 class NotYetError(RetryError):

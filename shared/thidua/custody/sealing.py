@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import json
 import unicodedata
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, Literal, cast
+from typing import Any, Final, Literal, cast
 
 from cryptography.exceptions import InvalidTag, UnsupportedAlgorithm
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
@@ -16,9 +17,6 @@ from thidua.errors import MalformedError, RejectError
 from thidua.language import both, concat
 from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.signing.strict_json import parse_payload
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 SHORTEST: Final = 12
 """The minimum length of a passphrase in characters, about four words."""

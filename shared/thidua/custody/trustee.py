@@ -9,8 +9,10 @@ different one.
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from thidua.custody.files import FileMissingError
 from thidua.custody.record import OtherElectionError, OtherHistoryError, Record, Seen
@@ -20,17 +22,10 @@ from thidua.errors import RejectError
 from thidua.journal import Journal
 from thidua.language import both, concat
 from thidua.voting.canonical import hex_hash, written
-from thidua.voting.group import group_named
+from thidua.voting.group import Group, RandomSource, group_named
 from thidua.voting.key_generation import Party, draw_party
-from thidua.voting.tally import decrypt_partially
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from thidua.voting.election import Election
-    from thidua.voting.group import Group, RandomSource
-    from thidua.voting.tally import EncryptedTally
+from thidua.voting.tally import EncryptedTally, decrypt_partially
+lazy from thidua.voting.election import Election
 
 JOURNAL: Final = "trustee.jsonl"
 PARTY: Final = "party.sealed"

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+
+lazy import httpx
 
 from thidua.audit.authentic import Authenticity
 from thidua.audit.fetching import fetch
@@ -14,14 +17,8 @@ from thidua.custody.key_issuers import KeyIssuers
 from thidua.log.entry import read_entry
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.faults import ArchiveFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    import httpx
-
-    from thidua.contracts import Event
-    from thidua.deciding import Judge
+lazy from thidua.contracts import Event
+lazy from thidua.deciding import Judge
 
 COPY: Final = "log"
 

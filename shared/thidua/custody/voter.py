@@ -8,9 +8,11 @@ challenged. The journal records which of the two applies before either is done.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
+from pathlib import Path
+from typing import Any, Final, Literal, TypeAlias
 
 from thidua.custody.files import FileMissingError
 from thidua.custody.record import NewerRecordError, OtherElectionError
@@ -20,16 +22,15 @@ from thidua.errors import RejectError
 from thidua.journal import Journal
 from thidua.language import both, concat
 from thidua.voting.challenge import prepare_ballot
-from thidua.voting.credentials import draw_credential, open_credential, prove_registration
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from thidua.voting.credentials import Credential
-    from thidua.voting.election import Election
-    from thidua.voting.group import Group, RandomSource
-    from thidua.voting.questions import Choice
+from thidua.voting.credentials import (
+    Credential,
+    draw_credential,
+    open_credential,
+    prove_registration,
+)
+lazy from thidua.voting.election import Election
+lazy from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.questions import Choice
 
 JOURNAL: Final = "voter.jsonl"
 CREDENTIAL: Final = "credential.sealed"

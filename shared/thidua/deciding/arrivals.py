@@ -11,11 +11,9 @@ before the last arrival that preceded that gap.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from copy import copy
-from typing import TYPE_CHECKING, Any, Final, Self
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+from typing import Any, Final, Self
 
 AHEAD_MS: Final = 7 * 86_400_000
 """Minimum clock error that can be corrected; a smaller error is left to pass with time."""

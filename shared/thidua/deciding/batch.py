@@ -7,14 +7,16 @@ same entries in every replica and every replay.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, NamedTuple
+from datetime import datetime
+from typing import NamedTuple
 
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, as_event, read_envelope
 from thidua.deciding.derived_events import OwnIdUsedError, Voice, derived_id, derived_payload
-from thidua.deciding.judge import DerivedEvent, Refused
+from thidua.deciding.judge import DerivedEvent, Refused, View
 from thidua.deciding.log_control import LOG_CONTROL_EVENTS, check_log_control_event
 from thidua.deciding.log_index import (
     ChainHead,
@@ -35,15 +37,7 @@ from thidua.deciding.state import Folded
 from thidua.log import NewEntry, Receipt
 from thidua.log.entry import read_entry, write_recorded, write_refused, write_schema_refusal
 from thidua.refusals import CATALOGUE, Code, Stage
-from thidua.signing import parse_jws, sign
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from datetime import datetime
-
-    from thidua.deciding.judge import View
-    from thidua.signing import ParsedJws, SigningKey
-
+from thidua.signing import ParsedJws, SigningKey, parse_jws, sign
 
 DUE_ROUNDS = 64
 """Maximum number of ``due`` calls for one subject. A judge that still returns events after that has a bug."""

@@ -8,16 +8,12 @@ withdrawal.
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Container
+from datetime import date
 
 from thidua.deciding.frozen import replace
 from thidua.deciding.rule_versions import DEPUTY_PROMOTED_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Container
-    from datetime import date
-
-    from thidua.deciding.registry import Frame, Officer
+lazy from thidua.deciding.registry import Frame, Officer
 
 
 def with_promotions(frame: Frame, version: int) -> Frame:

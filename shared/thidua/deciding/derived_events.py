@@ -9,18 +9,14 @@ from __future__ import annotations
 import hashlib
 import json
 import uuid
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
 
 from thidua.clock import format_ms
-from thidua.deciding.log_index import service_source
+from thidua.deciding.log_index import ChainHead, service_source
 from thidua.errors import StopError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
-    from thidua.deciding.judge import DerivedEvent
-    from thidua.deciding.log_index import ChainHead
-
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.judge import DerivedEvent
 
 MOST_DATA_BYTES: Final = 47_000
 """

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Collection, Iterator
+from datetime import date, datetime, timedelta
+from typing import Any, Final
 
 from thidua.clock import end_of_local_day, local_day, start_of_local_day
 from thidua.deciding.offers import Offer, offers
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-    from datetime import date
-
-    from thidua.contracts.base import Deadline
-    from thidua.deciding.registry import Registry
-    from thidua.deciding.state import Folded
+lazy from thidua.contracts.base import Deadline
+lazy from thidua.deciding.registry import Registry
+lazy from thidua.deciding.state import Folded
 
 YEARS: Final = 2
 """Number of years for which a past cycle is still checked: its awards are decided a year later and corrected after that."""

@@ -3,15 +3,11 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING
 
 from thidua.deciding.frozen import replace
-from thidua.deciding.registry import Invitation, Key
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event
-    from thidua.contracts import units as u
-    from thidua.deciding.registry import Registry
+from thidua.deciding.registry import Invitation, Key, Registry
+lazy from thidua.contracts import Event
+lazy from thidua.contracts import units as u
 
 
 def with_invitation_issued(registry: Registry, data: u.InvitationIssued, event: Event) -> Registry:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 from thidua.contracts import Event, EventData, Role
 from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputies, acting_deputy
@@ -20,9 +20,7 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from thidua.deciding.offers import Offer
+lazy from thidua.deciding.offers import Offer
 
 S_co = TypeVar("S_co", covariant=True)
 S = TypeVar("S")

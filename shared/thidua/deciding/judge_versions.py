@@ -10,14 +10,11 @@ version in force at its position.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.errors import StopError
 from thidua.language import Bilingual, both
-
-if TYPE_CHECKING:
-    from thidua.deciding.registry import Registry
-
+lazy from thidua.deciding.registry import Registry
 
 CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
     1: (),

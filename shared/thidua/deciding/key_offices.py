@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, Protocol
+from collections.abc import Callable, Collection, Iterable, Mapping
+from datetime import datetime
+from typing import Final, Protocol
 
 from thidua.contracts import units as u
 from thidua.deciding.same_name import is_same_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
-    from datetime import datetime
-
-    from thidua.contracts import Event, EventData
-    from thidua.deciding.registry import Frame, Registry
+lazy from thidua.contracts import Event, EventData
+lazy from thidua.deciding.registry import Frame, Registry
 
 KEY_OFFICE_EVENTS: Final = (
     u.KeyOfficeNamed,

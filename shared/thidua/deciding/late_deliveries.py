@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy
-from thidua.deciding.judge import Recorded, Refused
+from thidua.deciding.judge import Judgement, Recorded, Refused
 from thidua.deciding.rule_versions import LATE_DELIVERY_REFUSED_SINCE
-from thidua.deciding.steps import removed_key, step_key
+from thidua.deciding.steps import Signing, Steps, removed_key, step_key
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event, EventData
-    from thidua.deciding.judge import Judgement
-    from thidua.deciding.steps import Signing, Steps
+lazy from thidua.contracts import Event, EventData
 
 REPLACEABLE: Final[tuple[type[EventData], ...]] = (
     u.ReportSubmittedV3,

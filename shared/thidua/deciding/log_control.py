@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.clock import format_ms, to_ms
 from thidua.contracts.units import ClockCorrected, JudgeActivatedV2
-from thidua.deciding.arrivals import AHEAD_MS
+from thidua.deciding.arrivals import AHEAD_MS, Arrivals
 from thidua.deciding.judge import Refused
 from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event
-    from thidua.deciding.arrivals import Arrivals
+lazy from thidua.contracts import Event
 
 LOG_CONTROL_EVENTS: Final = frozenset({JudgeActivatedV2, ClockCorrected})
 """The event types that may be rejected without a log entry: those that change how the log itself operates."""

@@ -8,10 +8,11 @@ key, and the event ids already used.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from thidua.clock import to_ms
 from thidua.contracts.envelope import (
@@ -27,17 +28,12 @@ from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.state import Folded
 from thidua.errors import LogCorruptError
 from thidua.refusals.fact_steps import Phrase
-from thidua.signing import EMPTY_HASH, payload_of
+from thidua.signing import EMPTY_HASH, ParsedJws, payload_of
 from thidua.signing.jws import read_accepted_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Mapping, Sequence
-
-    from thidua.contracts import Event
-    from thidua.deciding.judge import Judge
-    from thidua.deciding.registry import Key
-    from thidua.log.entry import Entry
-    from thidua.signing import ParsedJws
+lazy from thidua.contracts import Event
+lazy from thidua.deciding.judge import Judge
+lazy from thidua.deciding.registry import Key
+lazy from thidua.log.entry import Entry
 
 
 class ChainHead(NamedTuple):

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event
-    from thidua.deciding.registry import Registry
+lazy from thidua.contracts import Event
+lazy from thidua.deciding.registry import Registry
 
 
 class NameChange(NamedTuple):

@@ -7,20 +7,16 @@ Pages, reminders and commands use this module to show a user what to do next.
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.contracts import CONTRACTS, Event, EventData, taken_by, wire_names
-from thidua.deciding.judge import Recorded
+from thidua.deciding.judge import Judge, Recorded, Refused, S, View
 from thidua.deciding.recording_state import SUBMITTED_ONCE
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Iterator
-
-    from thidua.contracts.base import Deadline
-    from thidua.deciding.judge import Judge, Refused, S, View
+lazy from thidua.contracts.base import Deadline
 
 TEXT: Final = "(chưa điền)"
 """Placeholder for text that the user has yet to enter."""

@@ -8,10 +8,13 @@ may be last year's chair, or a deputy in the place of a chair that has merged.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Literal
+from datetime import date
+from typing import Final, Literal
 
 from thidua.contracts import ballots as b
 from thidua.deciding.registry import (
+    Frame,
+    Registry,
     acting_chair,
     acting_deputies,
     is_refilling_chair,
@@ -20,11 +23,6 @@ from thidua.deciding.registry import (
     regulation_in_force,
     role_holders,
 )
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from thidua.deciding.registry import Frame, Registry
 
 OfficerDecision = (
     b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused | b.OfficerTermEnded

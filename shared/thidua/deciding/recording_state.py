@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -14,11 +14,8 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import omit, replace
-from thidua.deciding.steps import step_key
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event, EventData
-    from thidua.deciding.steps import Steps
+from thidua.deciding.steps import Steps, step_key
+lazy from thidua.contracts import Event, EventData
 
 ItemKey = tuple[object, ...]
 """An event class followed by the values of its key fields."""

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from functools import reduce
-from typing import TYPE_CHECKING
 
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding.frozen import omit, replace
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
-    from thidua.deciding.registry import Membership, Registry, Restructuring
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.registry import Membership, Registry, Restructuring
 
 
 def registry_without_event(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.deciding.log_index import service_key_id, service_source
 from thidua.errors import RetryError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.contracts import EventData
-    from thidua.deciding.registry import Key
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.registry import Key
 
 
 class ServiceKeyRevokedError(Exception):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -16,9 +16,7 @@ from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import omit
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event, EventData
+lazy from thidua.contracts import Event, EventData
 
 StepKey = tuple[str, tuple[tuple[str, str], ...]]
 """The short name of an event type, and the names and values of its identifying fields."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from python_calamine import CalamineError, CalamineWorkbook, SheetTypeEnum, SheetVisibleEnum
 
@@ -13,9 +12,7 @@ from thidua.excel.container import bounded, clean_container, unpacked
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import SheetFacts
 from thidua.excel.sheet import Sheet
-
-if TYPE_CHECKING:
-    from thidua.excel.cells import Raw
+lazy from thidua.excel.cells import Raw
 
 __all__ = ["Book", "Sheet", "open_book"]
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from pydantic import ValidationError
 
-from thidua.contracts import CONTRACTS, parse_oldest, upcast
+from thidua.contracts import CONTRACTS, EventData, parse_oldest, upcast
 from thidua.excel.cells import is_blank
 from thidua.excel.confirmation import row_in_words
 from thidua.excel.evidence import NAMED, Files, nowhere
@@ -19,12 +20,7 @@ from thidua.excel.reading import SheetReading
 from thidua.excel.records import Row, Wrong
 from thidua.excel.rules import RawEvent, Rules
 from thidua.excel.workbook_rules import RulesOf, check_year, rules_of_book
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from thidua.contracts import EventData
-    from thidua.excel.book import Book
+lazy from thidua.excel.book import Book
 
 MAX_EVENT: Final = 40_000
 """The maximum size of one event's data in bytes; with envelope, signature and base64 it still fits in a log entry."""

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from thidua.client.client import Client
 from thidua.client.evidence import sha256_of
 from thidua.client.uploads import EvidenceClient
 from thidua.errors import RejectError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from thidua.client.identity import Identity
-    from thidua.contracts import EventData
+lazy from thidua.client.identity import Identity
+lazy from thidua.contracts import EventData
 
 _UPLOAD_SECONDS: Final = 30
 

@@ -6,8 +6,9 @@ import re
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
+from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -25,9 +26,6 @@ from thidua.excel.cells import (
 from thidua.excel.faults import SheetCode
 from thidua.excel.rules import Rules
 from thidua.excel.wording import comparable, comparable_unit
-
-if TYPE_CHECKING:
-    from datetime import date
 
 Options = Mapping[str, str]
 """A mapping from codes to display names, in drop-down list order."""

@@ -8,12 +8,10 @@ lists, so no sector chain can be longer than that table.
 from __future__ import annotations
 
 import struct
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from thidua.excel.faults import SheetCode, WorkbookError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 SIGNATURE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 _SECTOR_SIZE: Final = 512

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from thidua.excel.columns import Column, options
-from thidua.excel.records import number_in_words
-
-if TYPE_CHECKING:
-    from thidua.excel.forms import Form
-    from thidua.excel.records import Row
-    from thidua.excel.rules import Rules
+from thidua.excel.records import Row, number_in_words
+lazy from thidua.excel.forms import Form
+lazy from thidua.excel.rules import Rules
 
 
 def row_in_words(form: Form, rules: Rules, row: Row) -> tuple[tuple[str, str], ...]:

@@ -6,10 +6,8 @@ import hashlib
 import re
 import unicodedata
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from pathlib import Path
+from typing import Final, NamedTuple, TypeAlias
 
 _DIRECTORY_PREFIX: Final = re.compile(r".*[/\\]", re.DOTALL)
 _NAME_SEPARATORS: Final = re.compile(r"[;\n]+")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from thidua.errors import RejectError
 from thidua.excel.checking import check
@@ -10,11 +10,7 @@ from thidua.excel.forms import FORMS
 from thidua.excel.in_force import InForce
 from thidua.excel.template import filled
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from thidua.excel.rules import RawEvent, Rules
+lazy from thidua.excel.rules import RawEvent, Rules
 
 
 class NotExpressibleError(RejectError):

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from urllib.parse import urlencode
 
 from thidua.client.cursor_trail import position_of
 from thidua.client.reading import SiteBehindError, fetch_document
 from thidua.excel.in_force import WORDS, InForce
-from thidua.excel.rules import parse_events
-
-if TYPE_CHECKING:
-    from thidua.client.publisher_client import PublisherClient
-    from thidua.excel.rules import RawEvent
+from thidua.excel.rules import RawEvent, parse_events
+lazy from thidua.client.publisher_client import PublisherClient
 
 _FEED: Final = "/v1/feed"
 _PAGE_SIZE: Final = 500

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.excel.cells import Place, Raw, is_blank
 from thidua.excel.columns import CODE_OF, Column
 from thidua.excel.faults import Fault, SheetCode, quoted
 from thidua.excel.scanning import column_letters
 from thidua.excel.wording import comparable
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.excel.book import Sheet
-    from thidua.excel.forms import Form
+lazy from thidua.excel.book import Sheet
+lazy from thidua.excel.forms import Form
 
 _MAX_HEADING_ROW: Final = 30
 """The number of rows from the top that are searched for headings."""

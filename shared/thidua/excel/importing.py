@@ -2,28 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 from thidua.client.neutral_names import with_neutral_names
 from thidua.client.outgoing import Outgoing
-from thidua.contracts import service_of
+from thidua.contracts import EventData, service_of
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.errors import RejectError, RetryError
 from thidua.excel.following import FollowedYear
-from thidua.excel.forms import form_for
+from thidua.excel.forms import Form, form_for
 from thidua.excel.replay import Attributes
 from thidua.excel.rules import RawEvent
 from thidua.language import Language, both, concat, in_language, message_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from thidua.client.outbox import Item
-    from thidua.client.publisher_client import PublisherClient
-    from thidua.contracts import EventData
-    from thidua.excel.forms import Form
-    from thidua.excel.in_force import InForce, Submission
+lazy from thidua.client.outbox import Item
+lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.excel.in_force import InForce, Submission
 
 CORRECTION_REASON: Final = "Sửa theo biểu mẫu Excel"
 """The public reason of the correction that a changed row makes."""

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding.steps import step_key, with_step
-from thidua.excel.forms import FORMS, form_for
+from thidua.deciding.steps import StepKey, Steps, step_key, with_step
+from thidua.excel.forms import FORMS, Form, form_for
 from thidua.excel.replay import replayed_event
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
-    from thidua.deciding.steps import StepKey, Steps
-    from thidua.excel.forms import Form
-    from thidua.excel.rules import RawEvent
+lazy from thidua.contracts import EventData
+lazy from thidua.excel.rules import RawEvent
 
 WORDS: Final = frozenset(form.word for form in FORMS.values()) | {
     kind.word()

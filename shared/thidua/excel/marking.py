@@ -7,25 +7,20 @@ import re
 import threading
 import warnings
 import zipfile
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from xml.sax.saxutils import escape
 
 import openpyxl
 from openpyxl.styles import Alignment, Font, PatternFill
 
 from thidua.excel.container import clean_container, is_xml, zip_workbook_parts
-from thidua.excel.faults import FAULTS_SHEET, SheetCode, WorkbookError
+from thidua.excel.faults import FAULTS_SHEET, Fault, SheetCode, WorkbookError
 from thidua.excel.pruning import prepare_for_editing
-from thidua.excel.scanning import column_letters, column_number
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from thidua.excel.checking import Report
-    from thidua.excel.faults import Fault
-    from thidua.excel.scanning import SheetFacts
+from thidua.excel.scanning import SheetFacts, column_letters, column_number
+lazy from thidua.excel.checking import Report
 
 COLUMN: Final = "Lỗi"
 LIST: Final = FAULTS_SHEET

@@ -12,17 +12,14 @@ import re
 from datetime import datetime, time
 from itertools import product
 from math import isfinite
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from xml.parsers import expat
 
-from thidua.excel.cells import exact, text_of
+from thidua.excel.cells import Raw, exact, text_of
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import MAX_COLUMNS, SHEET, Area, Bounds, SheetFacts, parse_xml
 from thidua.excel.sheet import Sheet, put
 from thidua.excel.showing import day_format_behind, number_format_behind
-
-if TYPE_CHECKING:
-    from thidua.excel.cells import Raw
 
 _TYPE: Final = "application/vnd.oasis.opendocument.spreadsheet"
 _NAMESPACES: Final = {

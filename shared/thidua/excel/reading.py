@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from thidua.excel.cells import CellFaultError, Place, Raw, is_blank, label_of, text_of
 from thidua.excel.columns import CODE_OF, Column, chosen, in_measure
@@ -12,11 +12,9 @@ from thidua.excel.faults import Fault, SheetCode
 from thidua.excel.headings import Headings, faults_of, first_row
 from thidua.excel.layout import is_note_row, is_signature_row, is_total_row
 from thidua.excel.records import Row, Values
-
-if TYPE_CHECKING:
-    from thidua.excel.book import Sheet
-    from thidua.excel.forms import Form
-    from thidua.excel.rules import Rules
+lazy from thidua.excel.book import Sheet
+lazy from thidua.excel.forms import Form
+lazy from thidua.excel.rules import Rules
 
 _HASHES: Final = re.compile(r"(?:[\s,;]*\b[0-9a-fA-F]{64}\b)+[\s,;]*")
 

@@ -6,10 +6,11 @@ from collections import defaultdict
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime
-from typing import TYPE_CHECKING, Any, Final
+from decimal import Decimal
+from typing import Any, Final
 
 from thidua.clock import local_day
-from thidua.contracts import Event
+from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
@@ -17,11 +18,6 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import evolve_frame, evolve_registry
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame, Name, Registry, Unit, name_on, nearest_day_of_year
-
-if TYPE_CHECKING:
-    from decimal import Decimal
-
-    from thidua.contracts import EventData
 
 _NO_TIME: Final = datetime.fromtimestamp(0, UTC)
 

@@ -7,13 +7,14 @@ They are collected from events and stored in the workbook.
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable, Iterator
 from decimal import Decimal
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, Literal, cast
+from typing import Any, Final, Literal, cast
 
 from pydantic import Field, ValidationError
 
-from thidua.contracts import CONTRACTS, upcast, wire_names
+from thidua.contracts import CONTRACTS, EventData, upcast, wire_names
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Figure, Points, Value
@@ -28,11 +29,6 @@ from thidua.language import both, concat, fill, message_of
 from thidua.signing import parse_jws
 from thidua.text_files import as_utf8
 from thidua.words.targets import describe_counted_years
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from thidua.contracts import EventData
 
 Kind = Literal["dang-ky", "bao-cao", "tu-cham", "chi-tieu", "ket-qua"]
 KINDS: Final[tuple[Kind, ...]] = ("dang-ky", "bao-cao", "tu-cham", "chi-tieu", "ket-qua")

@@ -9,14 +9,12 @@ text and the merged areas.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from xml.parsers import expat
 
 from thidua.excel.faults import SheetCode, WorkbookError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 MAX_ROWS: Final = 5_000
 MAX_COLUMNS: Final = 200

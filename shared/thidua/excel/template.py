@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import xlsxwriter
 from xlsxwriter.utility import xl_rowcol_to_cell
@@ -27,9 +28,6 @@ from thidua.excel.forms import (
 from thidua.excel.records import Values, number_in_words
 from thidua.excel.rules import Rules
 from thidua.text import display_date
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 LISTS_SHEET: Final = "_danh_muc"
 _CREATED_AT: Final = datetime(2020, 1, 1)  # noqa: DTZ001 - a constant file property, not a real time

@@ -7,7 +7,7 @@ They come from the workbook's hidden sheet or, if it has none, from the form and
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import Final, TypeAlias
 
 from pydantic import ValidationError
 
@@ -16,9 +16,7 @@ from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.forms import CHUNK, FORMS, MAGIC, RULES_SHEET, title_in
 from thidua.excel.headings import headings_of
 from thidua.excel.rules import Kind, Rules
-
-if TYPE_CHECKING:
-    from thidua.excel.book import Book
+lazy from thidua.excel.book import Book
 
 RulesOf: TypeAlias = Callable[[Kind, str | None], Rules | None]
 """A function that looks up the rules for a kind of form and, if the file names one, a cycle."""

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import io
 import struct
+from collections.abc import Iterator
 from dataclasses import InitVar, dataclass, field
 from datetime import datetime, time, timedelta
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from typing import Any, Final, TypeAlias
 
 import xlrd
 
@@ -23,11 +24,7 @@ from thidua.excel.sheet import Sheet, put
 from thidua.excel.showing import built_in_format
 from thidua.excel.xls_comments import COMMENT_RECORDS, CommentScanner
 from thidua.excel.xls_formulas import has_numeric_result
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.excel.cells import Raw
+lazy from thidua.excel.cells import Raw
 
 _ENCRYPTED_PACKAGE: Final = "EncryptedPackage".encode("utf-16-le")
 _MACROS: Final = "_VBA_PROJECT_CUR"

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable, Hashable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.deciding.same_name import name_identity
 from thidua.honours.evaluation import evaluate, is_exempt, title_reward
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable, Mapping
-
-    from thidua.contracts.topics.honours import Honour, HonourRulesSetV2, HonoursDecidedV2
-    from thidua.honours.frozen import DecidedRecord, FrozenSheet
-    from thidua.honours.records import Record
+lazy from thidua.contracts.topics.honours import Honour, HonourRulesSetV2, HonoursDecidedV2
+lazy from thidua.honours.frozen import DecidedRecord, FrozenSheet
+lazy from thidua.honours.records import Record
 
 _IDENTITIES: Final[tuple[Callable[[Record], Hashable], ...]] = (
     lambda record: record.code.casefold(),

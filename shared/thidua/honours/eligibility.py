@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import IntEnum
 from itertools import groupby
 from operator import attrgetter
-from typing import TYPE_CHECKING, Final, NamedTuple, get_args
+from typing import Final, NamedTuple, get_args
 
-from thidua.contracts.topics.honours import Appraisal, Reach
-from thidua.honours.records import SEVERITIES
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from thidua.contracts.topics.honours import Honour, HonourConditionV2
-    from thidua.honours.records import Record
+from thidua.contracts.topics.honours import Appraisal, Honour, HonourConditionV2, Reach
+from thidua.honours.records import SEVERITIES, Record
 
 _CLASSES: Final = ("none", *get_args(Appraisal))
 _REACHES: Final = get_args(Reach)

@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 from math import ceil, floor
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
-from thidua.contracts.topics.honours import HonourCount
+from thidua.contracts.topics.honours import (
+    Honour,
+    HonourCount,
+    HonourPlaces,
+    HonourQuota,
+    HonourRulesSetV2,
+)
 from thidua.honours.eligibility import Eligibility, Route, Verdict
-from thidua.honours.records import Entry
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Mapping, Sequence
-
-    from thidua.contracts.topics.honours import Honour, HonourPlaces, HonourQuota, HonourRulesSetV2
-    from thidua.honours.records import Record
+from thidua.honours.records import Entry, Record
 
 Outcome = Literal[
     "granted", "exception",

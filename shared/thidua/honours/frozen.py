@@ -10,18 +10,16 @@ from __future__ import annotations
 import hmac
 import re
 from base64 import urlsafe_b64decode
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from pydantic import TypeAdapter
 
 from thidua.contracts.topics.honours import encode_digest
 from thidua.honours.records import Record
 from thidua.tlog.merkle import leaf_hash, root_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 HEADINGS: Final = ("STT", "Mã", "Tên", "Kết quả", "Số liệu làm căn cứ", "Muối", "Mã băm")
 _HEADING_ROWS: Final = 5

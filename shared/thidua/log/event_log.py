@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Protocol
+from typing import Final, Literal, NamedTuple, Protocol
 
-if TYPE_CHECKING:
-    from thidua.log.entry import Entry
-
+lazy from thidua.log.entry import Entry
 
 TRACED: Final = 4096
 """The number of most recent log positions whose trace context is kept. append.lua uses the same number."""

@@ -8,23 +8,19 @@ Codes are part of the protocol and never change. The decision rules return only 
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.language import Bilingual
 from thidua.refusals.dates import in_document_form
 from thidua.refusals.fact_words import translate_fact
 from thidua.refusals.form_words import faults_in
 from thidua.words.plurals import format_sentence
-from thidua.words.terms import CLUSTER
+from thidua.words.terms import CLUSTER, Terms
 from thidua.words.years import CALENDAR
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from thidua.words.terms import Terms
 
 
 class Stage(StrEnum):

@@ -14,21 +14,17 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.language import Bilingual, both
 from thidua.refusals.fact_phrases import GAP, PHRASES
 from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
 from thidua.words.events import EVENT_NAMES, event_name
 from thidua.words.plurals import format_sentence
-from thidua.words.terms import CLUSTER
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.words.terms import Terms
+from thidua.words.terms import CLUSTER, Terms
 
 
 def translate_fact(

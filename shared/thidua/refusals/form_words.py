@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Mapping
+from typing import Final
 
 from thidua.language import Bilingual
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 
 def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Bilingual:

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from binascii import b2a_base64
-from typing import TYPE_CHECKING, Final, cast
+from collections.abc import Callable
+from typing import Final, cast
 
 from pydantic import ConfigDict, TypeAdapter, ValidationError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 # Twice as fast as strict decoders for standard base64, and equally strict about the last character's unused
 # bits.

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cached_property, lru_cache
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final, TypeAlias, assert_never
+from typing import Final, TypeAlias, assert_never
 from unicodedata import normalize
 
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -45,9 +46,6 @@ from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing.base64url import decode_base64url, encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _PrivateKey: TypeAlias = EllipticCurvePrivateKey | Ed25519PrivateKey | RSAPrivateKey
 _PublicKey: TypeAlias = EllipticCurvePublicKey | Ed25519PublicKey | RSAPublicKey

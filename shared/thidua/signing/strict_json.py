@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterable, Iterator
 from itertools import accumulate
-from typing import TYPE_CHECKING, Any, Final, NoReturn
+from typing import Any, Final, NoReturn
 
 from pydantic_core import from_json, to_json
 
 from thidua.errors import MalformedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 MAX_BYTES: Final = 64_000
 MAX_DEPTH: Final = 64

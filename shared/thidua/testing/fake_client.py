@@ -5,9 +5,10 @@ from __future__ import annotations
 import shutil
 import tempfile
 import weakref
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Unpack
+from typing import Any, Unpack
 
 from thidua import reads
 from thidua.client import typed_reads as routes
@@ -18,13 +19,9 @@ from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.fake_site import ORIGIN, FakeSite
 from thidua.testing.feed_events import DataT, feed_event
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-
-    from thidua.client.feed import FeedEvent
-    from thidua.client.results import Result
-    from thidua.contracts import EventData
+lazy from thidua.client.feed import FeedEvent
+lazy from thidua.client.results import Result
+lazy from thidua.contracts import EventData
 
 
 class FakeClient(Client):

@@ -6,8 +6,9 @@ import io
 import json
 import threading
 from collections import defaultdict, deque
+from collections.abc import Callable
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 
@@ -22,14 +23,9 @@ from thidua.file_types import (
     extension_matches,
 )
 from thidua.refusals import Code, problem
-from thidua.signing import parse_jws
+from thidua.signing import ParsedJws, parse_jws
 from thidua.signing.trial import TRIAL_TYP
 from thidua.testing.feed_events import as_delivered
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.signing import ParsedJws
 
 ORIGIN: Final = "thidua.invalid/p0"
 

@@ -5,16 +5,14 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+from collections.abc import Collection
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Final, TypeVar, Unpack
+from typing import Any, Final, TypeVar, Unpack
 
 from thidua.client.client import Attributes, check_attributes, type_name
 from thidua.client.feed import FeedEvent
 from thidua.client.outgoing import Outgoing
 from thidua.contracts import EventData, Role, service_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
 
 DataT = TypeVar("DataT", bound=EventData)
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.key_fingerprint import LOG_KEY
@@ -12,9 +13,6 @@ from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.partial_tiles import read_tile
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import KEPT, read_inside
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _NOTE: Final = re.compile(rf"({KEPT}|{PRINTS})/([0-9]{{12}})")
 

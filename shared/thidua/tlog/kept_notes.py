@@ -10,8 +10,10 @@ from __future__ import annotations
 import re
 import tarfile
 import zlib
+from collections.abc import Iterator, Mapping, Sequence
 from gzip import compress
-from typing import TYPE_CHECKING, Final, NamedTuple
+from pathlib import Path
+from typing import Final, NamedTuple
 
 from thidua.atomic_files import write_whole
 from thidua.file_presence import may_exist
@@ -19,10 +21,6 @@ from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.tiles import read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
 
 PACKED: Final = 1024
 """The number of consecutive log positions whose notes share one pack file."""

@@ -8,9 +8,11 @@ which change over time. ``shared/verifiers/core/policy.mjs`` implements the same
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.contracts.units import LogOpened
@@ -23,10 +25,6 @@ from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
 
 LOG_KEY: Final = "log-key"
 """The archive file with the oldest checkpoint key that still signs. It is deliberately no policy file, so it cannot be passed as one."""

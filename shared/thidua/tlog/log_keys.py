@@ -6,9 +6,11 @@ Nobody signs the list. It only offers keys to compare with a fingerprint on pape
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import takewhile
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.atomic_files import write_whole
 from thidua.file_presence import exists
@@ -16,10 +18,6 @@ from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, read_note
 from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.tiles import read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from pathlib import Path
 
 LOG_KEYS: Final = "log-keys"
 

@@ -10,18 +10,16 @@ from __future__ import annotations
 import base64
 import binascii
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.errors import MalformedError, SignatureError
 from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.signing.keys import Algorithm, SigningKey, VerifyingKey
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import HASH_SIZE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 LOG: Final = 0x01
 """The type byte of a log's Ed25519 key, which signs a note's text."""

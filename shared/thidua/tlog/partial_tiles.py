@@ -8,7 +8,9 @@ tile. Without deletion, an archive that grows one entry at a time would store ea
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Final
 
 from thidua.language import both, english
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -26,10 +28,6 @@ from thidua.tlog.tiles import (
     tile_path,
     write_bundle,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 _ADDRESS: Final = re.compile(
     rf"({TILES}/({ENTRIES}|[0-7])/(?:x[0-9]{{3}}/){{0,5}}[0-9]{{3}})(?:\.p/([1-9][0-9]{{0,2}}))?"

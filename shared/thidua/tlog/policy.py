@@ -7,19 +7,15 @@ holds the root key, from which all keys that sign events get their authority.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.errors import StopError
 from thidua.language import both, concat, english
 from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.notes import COSIGNATURE, LOG, NoteKey
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from thidua.tlog.notes import Checkpoint
+from thidua.tlog.notes import COSIGNATURE, LOG, Checkpoint, NoteKey
 
 MOST_POLICY_BYTES: Final = 65_536
 NONE: Final = "none"

@@ -11,20 +11,16 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache
 from importlib.resources import files
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.language import Bilingual
 from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.notes import read_note
+from thidua.tlog.notes import NoteKey, NoteSigner, read_note
 from thidua.tlog.release_ranges import last_releases
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.tlog.notes import NoteKey, NoteSigner
 
 FOLDER: Final = "fingerprints"
 _TITLE: Final = "read-models"

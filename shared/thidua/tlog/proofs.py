@@ -5,15 +5,13 @@ from __future__ import annotations
 import base64
 import binascii
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import HASH_SIZE, included, leaf_hash
 from thidua.tlog.notes import Checkpoint, read_checkpoint
-
-if TYPE_CHECKING:
-    from thidua.tlog.policy import Policy, Quorum
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.tlog.policy import Policy, Quorum
+lazy from thidua.tlog.tiles import TileFolder
 
 HEADER: Final = "c2sp.org/tlog-proof@v1"
 EXTRA: Final = "extra "

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import os
 import stat
+from collections.abc import Iterable, Iterator
 from itertools import pairwise
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.file_presence import may_exist
 from thidua.language import both, english
@@ -15,9 +16,6 @@ from thidua.operating_system import open_untrusted
 from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import EMPTY_ROOT, HASH_SIZE, node_hash, root_of, split
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 WIDTH: Final = 256
 """The number of hashes in a full tile, and of entries in a full bundle."""

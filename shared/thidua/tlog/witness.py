@@ -11,23 +11,26 @@ import base64
 import binascii
 import hashlib
 import threading
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.atomic_files import write_whole
 from thidua.file_presence import exists
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import EMPTY_ROOT, HASH_SIZE, consistent
-from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint, unsigned
+from thidua.tlog.notes import (
+    MOST_NOTE_BYTES,
+    Checkpoint,
+    NoteKey,
+    NoteSigner,
+    read_checkpoint,
+    unsigned,
+)
 from thidua.tlog.proofs import MOST_HASHES
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.tlog.notes import NoteKey, NoteSigner
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.tlog.tiles import TileFolder
 
 MOST_REQUEST_BYTES: Final = MOST_NOTE_BYTES + 64 * 64
 SIZE_TYPE: Final = "text/x.tlog.size"

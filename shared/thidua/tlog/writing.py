@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from pathlib import Path
 
 from thidua.atomic_files import sync_folders, write_whole
 from thidua.tlog.faults import ArchiveFaultError
@@ -15,10 +16,6 @@ from thidua.tlog.tiles import (
     tile_path,
     write_bundle,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
 
 
 class TileWriter:

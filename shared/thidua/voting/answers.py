@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import items, members
@@ -18,12 +19,8 @@ from thidua.voting.proofs import (
     prove_one_of,
     read_proofs,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.voting.group import Group, RandomSource
-    from thidua.voting.questions import Choice, Question
+lazy from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.questions import Choice, Question
 
 
 @dataclass(frozen=True, slots=True)

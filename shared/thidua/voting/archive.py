@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import hex_hash, members, parse, shown, written
 from thidua.voting.faults import BallotFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.voting.tally import EncryptedTally, PartialDecryption, Result
-
-from thidua.voting.tally import owned_text, result_text
+from thidua.voting.tally import EncryptedTally, PartialDecryption, Result, owned_text, result_text
 
 BLOCK: Final = 512
 MOST_BYTES: Final = 512 * 1024 * 1024

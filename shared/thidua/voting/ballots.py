@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.answers import Answer, check_answer, make_answer, read_answer
@@ -19,14 +20,10 @@ from thidua.voting.canonical import (
 )
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.proofs import Proof, knowledge_holds, prove_knowledge, read_proof
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.voting.credentials import Credential
-    from thidua.voting.election import Election
-    from thidua.voting.group import RandomSource
-    from thidua.voting.questions import Choice, Question
+lazy from thidua.voting.credentials import Credential
+lazy from thidua.voting.election import Election
+lazy from thidua.voting.group import RandomSource
+lazy from thidua.voting.questions import Choice, Question
 
 MOST_BYTES: Final = 45_000
 """The maximum size of an encrypted vote's text, so that it fits in one log entry with its envelope."""

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import json
 from base64 import b64encode
+from collections.abc import Sequence
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final, NoReturn
+from typing import Any, Final, NoReturn
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.faults import BallotFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 MOST_DIGITS: Final = 617
 """The maximum number of decimal digits in a serialised number, that of an element of a 2048-bit group."""

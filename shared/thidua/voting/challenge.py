@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.ballots import (
@@ -15,14 +16,10 @@ from thidua.voting.ballots import (
     sign_ballot,
 )
 from thidua.voting.faults import BallotFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.voting.credentials import Credential
-    from thidua.voting.election import Election
-    from thidua.voting.group import RandomSource
-    from thidua.voting.questions import Choice
+lazy from thidua.voting.credentials import Credential
+lazy from thidua.voting.election import Election
+lazy from thidua.voting.group import RandomSource
+lazy from thidua.voting.questions import Choice
 
 SEED_BYTES: Final = 32
 _EXTRA_RANDOM_BYTES: Final = 16

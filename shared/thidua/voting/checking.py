@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import multiprocessing
+from collections.abc import Sequence
 from concurrent.futures import ProcessPoolExecutor
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.voting.ballots import Ballot, check_ballot, read_ballot
 from thidua.voting.election import read_election
 from thidua.voting.faults import BallotFaultError
 from thidua.worker_pools import limit_workers, reporting_lost_workers, usable_cores
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _MIN_BALLOTS_PER_PROCESS: Final = 32
 """The number of votes whose verification takes longer than starting a process."""

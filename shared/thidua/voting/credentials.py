@@ -4,15 +4,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from hashlib import pbkdf2_hmac
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import written
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.proofs import Proof, knowledge_holds, prove_knowledge
-
-if TYPE_CHECKING:
-    from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.group import Group, RandomSource
 
 BASE58: Final = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 _DIGITS: Final = 14

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import hex_hash, members, parse, require_canonical, written
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.proofs import Proof, knowledge_holds, prove_knowledge, read_proof
 from thidua.voting.trustees import Trustees
-
-if TYPE_CHECKING:
-    from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.group import Group, RandomSource
 
 
 @dataclass(frozen=True, slots=True)

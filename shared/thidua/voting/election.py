@@ -6,8 +6,9 @@ Every proof and signature includes the hash, so it is valid for this election on
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import integer, members, parse, short_hash, shown, string, written
@@ -16,9 +17,6 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.group import BELENIOS_2048, Group, group_named
 from thidua.voting.questions import Question, read_questions
 from thidua.voting.rule import Rule, read_rule
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 _MIN_UUID_LENGTH: Final = 14
 _MAX_UUID_LENGTH: Final = 64

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -11,11 +12,7 @@ from thidua.voting.archive import ArchiveWriter, roll_text
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import places, trustees_of
 from thidua.voting.tally import decryption_in, tally_in
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 GROUP: Final = BELENIOS_2048
 

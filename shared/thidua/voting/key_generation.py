@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import hex_hash, written
@@ -20,11 +21,7 @@ from thidua.voting.trustees import (
     public_key_of,
     sign_message,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.group import Group, RandomSource
 
 _SEED_LENGTH: Final = 22
 

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from thidua.voting.canonical import items, members
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.group import Group, RandomSource
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from typing import Any, Final, TypeAlias
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import integer, items, kind_of, members, string
 from thidua.voting.faults import BallotFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 Choice: TypeAlias = tuple[int, ...]
 """A voter's selection: a 0 or 1 per answer, preceded by a blank flag if the question may be left blank."""

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import hex_hash, parse, require_canonical
@@ -24,12 +24,8 @@ from thidua.voting.trustees import (
     read_key,
     read_signed,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.contracts import secret_ballots as s
-    from thidua.voting.group import Group
+lazy from thidua.contracts import secret_ballots as s
+lazy from thidua.voting.group import Group
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from base64 import b64decode, b64encode
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
@@ -19,9 +19,7 @@ from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.faults import BallotFaultError
-
-if TYPE_CHECKING:
-    from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.group import Group, RandomSource
 
 _SHARE_BYTES: Final = 32
 _NONCE: Final = bytes(12)

@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.voting.ballots import MOST_BYTES, largest_ballot
 from thidua.voting.election import Election, draft_election
 from thidua.voting.questions import Question, approve, at_most, on_each
 from thidua.voting.rule import Rule, Tie
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from thidua.contracts import rulebook as r
-    from thidua.contracts import secret_ballots as s
-    from thidua.contracts.base import Share
-    from thidua.voting.tally import Result
+lazy from thidua.contracts import rulebook as r
+lazy from thidua.contracts import secret_ballots as s
+lazy from thidua.contracts.base import Share
+lazy from thidua.voting.tally import Result
 
 NOTE: Final = (
     "Phiếu kín: chỉ tổng số được mở, khi đủ người giữ khóa của mọi nhóm cùng tham gia; những người đó cùng nhau "

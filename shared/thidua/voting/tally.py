@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import Any, TypeAlias
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import (
@@ -24,15 +25,10 @@ from thidua.voting.proofs import (
     prove_knowledge,
     read_proof,
 )
-from thidua.voting.trustees import Single
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from thidua.voting.ballots import Ballot
-    from thidua.voting.election import Election
-    from thidua.voting.group import Group, RandomSource
-    from thidua.voting.trustees import Trustees
+from thidua.voting.trustees import Single, Trustees
+lazy from thidua.voting.ballots import Ballot
+lazy from thidua.voting.election import Election
+lazy from thidua.voting.group import Group, RandomSource
 
 Result: TypeAlias = tuple[tuple[int, ...], ...]
 """The decrypted totals for each question, with the number of blank votes first if the question allows them."""

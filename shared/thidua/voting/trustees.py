@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from typing import Any, Final, TypeAlias
 
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.canonical import (
@@ -17,11 +18,7 @@ from thidua.voting.canonical import (
 )
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.proofs import Proof, knowledge_holds, prove_knowledge, read_proof
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.voting.group import Group, RandomSource
+lazy from thidua.voting.group import Group, RandomSource
 
 MOST_MEMBERS: Final = 100
 

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from datetime import date, timedelta
-from typing import TYPE_CHECKING, Final, NamedTuple
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
+from typing import Final, NamedTuple
 
 _NAME: Final = re.compile(r"\D*((?:19|20)\d\d)(?:\s*[-–—/]\s*(\d{4}|\d\d))?\s*", re.ASCII)
 

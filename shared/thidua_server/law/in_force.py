@@ -8,16 +8,14 @@ value.
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable, Mapping
 from copy import deepcopy
 from datetime import date
 from functools import cache
 from importlib.resources import files
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, TypeAdapter
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
 
 Sure = Literal["text", "quoted", "reported"]
 """The source of a value: the legal text itself, an official quotation of it, or a secondary report."""

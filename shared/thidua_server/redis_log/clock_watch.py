@@ -10,11 +10,8 @@ again.
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
+from collections.abc import Callable
+from typing import Final
 
 MOST_APART_MS: Final = 60_000
 """The largest wall clock step that is tolerated, in milliseconds. Normal time server corrections are smaller."""

@@ -8,19 +8,15 @@ starts on it.
 from __future__ import annotations
 
 import struct
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Final, NamedTuple
 
 from redis.exceptions import NoPermissionError, ResponseError
+lazy from redis.asyncio import Redis
 
 from thidua.clock import format_ms, parse_ms
 from thidua_server.redis_log.redis_log import Script
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from redis.asyncio import Redis
-
-    from thidua.log.names import Names
+lazy from thidua.log.names import Names
 
 _INDEX_SCRIPT: Final = Script("index.lua")
 _POSITION_BYTES: Final = 4

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Iterable, Sequence
 from importlib.resources import files
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from redis.exceptions import (
     NoPermissionError,
@@ -13,6 +14,7 @@ from redis.exceptions import (
     ReadOnlyError,
     ResponseError,
 )
+lazy from redis.asyncio import Redis
 
 from thidua.log.entry import Entry, read_entry
 from thidua.log.event_log import (
@@ -40,13 +42,7 @@ from thidua.log.event_log import (
 )
 from thidua_server.redis_log.clock_watch import MOST_APART_MS, ClockWatch
 from thidua_server.redis_log.replication import ReplicatedRedis
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from redis.asyncio import Redis
-
-    from thidua.log.names import Names
+lazy from thidua.log.names import Names
 
 
 class Script:

@@ -7,18 +7,15 @@ inbox's counter has reached. Any other entry is stray.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping, Sequence
+from typing import Final
 
 from redis.exceptions import ResponseError
 
 from thidua.errors import StopError
 from thidua.language import both
 from thidua.log.names import parse_stream_id
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 STRAY_ENTRY: Final = "stray inbox entry"
 """The words before the entry's ID in a service's readiness, by which the status report knows the fault."""

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from thidua.deciding.rule_versions import WORKING_DAYS_NEED_CALENDAR_SINCE
 from thidua_server.rules.awards import (
+    CouncilVote,
+    Rejection,
     council_allows,
     excluding_title,
     has_council_approved,
@@ -19,13 +22,8 @@ from thidua_server.rules.awards import (
     uses_quota,
 )
 from thidua_server.rules.working_days import add_working_days, unpublished_year
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from thidua.contracts.rulebook import Holder, TitleV3
-    from thidua.contracts.units import RegulationIssuedV4
-    from thidua_server.rules.awards import CouncilVote, Rejection
+lazy from thidua.contracts.rulebook import Holder, TitleV3
+lazy from thidua.contracts.units import RegulationIssuedV4
 
 UnitTitle = tuple[str, str]
 Outcome = Literal["decided", "refused", "revoked", "downgraded"]

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date
 from fractions import Fraction
 from math import ceil
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from thidua.deciding.rule_versions import (
     COMMENDATIONS_USE_QUOTA_SINCE,
@@ -14,15 +15,11 @@ from thidua.deciding.rule_versions import (
     SUSPENDED_UNIT_NOT_AWARDED_SINCE,
 )
 from thidua_server.rules.deadlines import missed_deadline_refusal
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from thidua.contracts.ballots import CouncilVoted
-    from thidua.contracts.rulebook import Council, Holder, Title, TitleV3
-    from thidua.contracts.units import RegulationIssuedV4
-    from thidua.deciding.judge import Refused
-    from thidua.deciding.registry import Registry
+lazy from thidua.contracts.ballots import CouncilVoted
+lazy from thidua.contracts.rulebook import Council, Holder, Title, TitleV3
+lazy from thidua.contracts.units import RegulationIssuedV4
+lazy from thidua.deciding.judge import Refused
+lazy from thidua.deciding.registry import Registry
 
 Rejection = Literal["appraisal", "council"]
 

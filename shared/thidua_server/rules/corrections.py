@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.contracts.base import Role
 from thidua.contracts.registry import event_type_versions
@@ -18,9 +18,7 @@ from thidua.deciding.judge import Refused, role_required
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.rule_versions import LATER_TYPES_UNKNOWN_TO_WITHDRAWALS_SINCE
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event, EventData
+lazy from thidua.contracts import Event, EventData
 
 _OWN_ITEMS_ONLY: Final = frozenset({Role.MEMBER, Role.OWNER})
 

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from datetime import date
 
 from thidua.deciding.judge import Refused
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from thidua.contracts.base import Deadline
-    from thidua.contracts.rulebook import DeadlineName
-    from thidua.contracts.units import RegulationIssuedV4
+lazy from thidua.contracts.base import Deadline
+lazy from thidua.contracts.rulebook import DeadlineName
+lazy from thidua.contracts.units import RegulationIssuedV4
 
 
 def missed_deadline_refusal(

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.contracts.base import format_points
 from thidua.language import Bilingual
-
-if TYPE_CHECKING:
-    from thidua_server.rules.points import Exemption
+lazy from thidua_server.rules.points import Exemption
 
 _REPORTS: Final = {"half-year": "báo cáo sáu tháng", "yearly": "báo cáo năm"}
 

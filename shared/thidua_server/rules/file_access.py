@@ -2,14 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from datetime import date
 
-from thidua.deciding.registry import Frame, cycle_date_range
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from thidua.deciding.registry import Registry
+from thidua.deciding.registry import Frame, Registry, cycle_date_range
 
 
 def is_member_for_files(registry: Registry, cycle: str, unit: str, today: date) -> bool:

@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from datetime import date
 
 from thidua.contracts.base import Deadline
-from thidua.deciding.registry import cycle_date_range
+from thidua.deciding.registry import Frame, Registry, cycle_date_range
 from thidua.deciding.rule_versions import DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Mapping
-    from datetime import date
-
-    from thidua.deciding.offers import Offer
-    from thidua.deciding.registry import Frame, Registry
+lazy from thidua.deciding.offers import Offer
 
 
 def joining_days(registry: Registry, frame: Frame) -> Mapping[str, date]:

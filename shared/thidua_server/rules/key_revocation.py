@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from datetime import date
 
 from thidua.deciding.rule_versions import ENDED_KEY_REPORTED_SINCE
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from thidua.deciding.registry import Key
+lazy from thidua.deciding.registry import Key
 
 
 def is_revocation_new(key: Key, suspect_from: date | None, version: int) -> bool:

@@ -6,17 +6,13 @@ No event says what a meeting is for. Its kind is derived from what it has done, 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal
+from collections.abc import Callable, Container, Iterable
+from datetime import date
+from typing import Literal
 
 from thidua.deciding.frozen import replace
-from thidua_server.rules.seats import OFFICES, seats_on
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable
-    from datetime import date
-
-    from thidua.deciding.registry import Frame, Registry
-    from thidua_server.rules.seats import Seat
+from thidua_server.rules.seats import OFFICES, Seat, seats_on
+lazy from thidua.deciding.registry import Frame, Registry
 
 MeetingKind = Literal["year-end", "by-election"]
 

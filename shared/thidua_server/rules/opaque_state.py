@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from thidua.deciding.state import Folded
+lazy from thidua.deciding.state import Folded
 
 
 class OpaqueState[S]:

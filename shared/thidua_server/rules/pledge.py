@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
+from datetime import date
 
 from thidua.deciding.rule_versions import UNSENT_PLEDGE_IN_FORCE_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-    from datetime import date
-
-    from thidua.contracts.units import RegulationIssuedV4
+lazy from thidua.contracts.units import RegulationIssuedV4
 
 
 def is_in_force_by_deadline(unextended: RegulationIssuedV4 | None, day: date, version: int) -> bool:

@@ -3,20 +3,23 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-from thidua.contracts.rulebook import proportional_points
+from thidua.contracts.rulebook import (
+    Band,
+    CriterionV3,
+    Deadlines,
+    Ladder,
+    ScoringTableV4,
+    proportional_points,
+)
 from thidua.deciding.rule_versions import POINTS_COMPUTED_SINCE
 from thidua_server.rules.joining import fell_due_before
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-    from datetime import date
-
-    from thidua.contracts.base import Deadline
-    from thidua.contracts.rulebook import Band, CriterionV3, Deadlines, Ladder, ScoringTableV4
-    from thidua.contracts.units import RulebookAdoptedV5
+lazy from thidua.contracts.base import Deadline
+lazy from thidua.contracts.units import RulebookAdoptedV5
 
 _PRECEDENCE: Final = {
     "self": 0,

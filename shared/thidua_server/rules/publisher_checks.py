@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from datetime import date
 
 from thidua.deciding import Refused, check_not_merged, check_required_role
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from thidua.contracts import Event, Role
-    from thidua.deciding.registry import Frame, Registry
+lazy from thidua.contracts import Event, Role
+lazy from thidua.deciding.registry import Frame, Registry
 
 
 def check_cycle_open(frame: Frame) -> Refused | None:

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import dataclasses
 import re
+from datetime import datetime
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, cast, get_args
+from typing import Any, Final, cast, get_args
 
 from thidua.clock import local_day
-from thidua.contracts import Role, Scope, service_of
+from thidua.contracts import Event, EventData, Role, Scope, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import recording as r
 from thidua.contracts import secret_ballots as s
@@ -21,7 +22,17 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import replace
-from thidua.deciding.judge import DerivedEvent, Recorded, Refused, check_not_merged, stale_fault
+from thidua.deciding.judge import (
+    DerivedEvent,
+    Judge,
+    Judgement,
+    Recorded,
+    Refused,
+    S,
+    View,
+    check_not_merged,
+    stale_fault,
+)
 from thidua.deciding.key_offices import units_in_year, units_of_office
 from thidua.deciding.recording_state import (
     REPLACES_RECORD,
@@ -34,7 +45,7 @@ from thidua.deciding.recording_state import (
     record_submission_authors,
     signer_code,
 )
-from thidua.deciding.registry import cycle_date_range
+from thidua.deciding.registry import Frame, cycle_date_range
 from thidua.deciding.rule_versions import (
     AUTHORITY_CORRECTS_ANY_RECORD_SINCE,
     CORRECTED_DATE_KEEPS_STEP_ORDER_SINCE,
@@ -55,13 +66,6 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.corrections import withdraws_later_type
 from thidua_server.rules.upheld import Removal, derived_withdrawals, remove_as_authority
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from thidua.contracts import Event, EventData
-    from thidua.deciding.judge import Judge, Judgement, S, View
-    from thidua.deciding.registry import Frame
 
 _FILE: Final = re.compile(r"[0-9a-f]{64}")
 _FIRST_YEAR: Final = 1991

@@ -9,15 +9,19 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, assert_never
+from typing import Final, Literal, NamedTuple, assert_never
 
 from thidua.deciding.dated_officers import with_promotions
 from thidua.deciding.officers import years_as_of
-from thidua.deciding.registry import acting_chair, cycle_date_range, members_since
-
-if TYPE_CHECKING:
-    from thidua.contracts.ballots import Office
-    from thidua.deciding.registry import Frame, Officer, Registry
+from thidua.deciding.registry import (
+    Frame,
+    Officer,
+    Registry,
+    acting_chair,
+    cycle_date_range,
+    members_since,
+)
+lazy from thidua.contracts.ballots import Office
 
 OFFICES: Final[tuple[Office, ...]] = ("chair", "deputy")
 

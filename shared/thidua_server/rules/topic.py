@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from thidua.contracts import Event, EventData
-from thidua.deciding.judge import role_required
+from thidua.deciding.judge import Judgement, Refused, role_required
 from thidua.deciding.offers import Offer, as_optional
 from thidua_server.rules.corrections import unknown_item_refusal
-
-if TYPE_CHECKING:
-    from thidua.deciding.judge import Judgement, Refused
 
 DataT = TypeVar("DataT", bound=EventData)
 

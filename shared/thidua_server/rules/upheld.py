@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -13,11 +13,9 @@ from thidua.contracts.remedies import withdrawn_event_type
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge import DerivedEvent, Judge, Refused, View
 from thidua.deciding.offers import hypothetical_event
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
-    from thidua.deciding.recording_state import UpheldDispute
-    from thidua.deciding.steps import StepKey
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.recording_state import UpheldDispute
+lazy from thidua.deciding.steps import StepKey
 
 _WITHDRAWALS: Final = {
     "units": u.CycleEventWithdrawn,

@@ -7,12 +7,10 @@ off (*làm bù*).
 
 from __future__ import annotations
 
+from collections.abc import Container
+from collections.abc import Set as AbstractSet
 from datetime import date, timedelta
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Container
-    from collections.abc import Set as AbstractSet
+from typing import Final
 
 _DAY: Final = timedelta(days=1)
 _SATURDAY: Final = 5

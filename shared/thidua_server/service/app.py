@@ -6,13 +6,15 @@ import asyncio
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import structlog
 from faststream.asgi import AsgiFastStream, AsgiResponse, AsyncAPIRoute, get, make_ping_asgi
 from faststream.specification import AsyncAPI
 from pydantic import SecretStr
 from redis.exceptions import RedisError
+lazy from faststream.asgi.types import ASGIApp
+lazy from faststream.redis import RedisBroker
 
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
@@ -32,13 +34,8 @@ from thidua_server.service.progress import ProgressReporter
 from thidua_server.service.settings import Settings
 from thidua_server.service.stream_reader import REDIS_SILENT, wait_for_redis, why_not_ready
 from thidua_server.service.tracing import Tracing, stop
-
-if TYPE_CHECKING:
-    from faststream.asgi.types import ASGIApp
-    from faststream.redis import RedisBroker
-
-    from thidua.deciding import Judge
-    from thidua.log import EventLog
+lazy from thidua.deciding import Judge
+lazy from thidua.log import EventLog
 
 log = structlog.get_logger(__name__)
 

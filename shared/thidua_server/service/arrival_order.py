@@ -9,24 +9,19 @@ each subject, and an event can cause a derived event in another subject.
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from copy import deepcopy
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.clock import to_ms
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import Envelope, FormError, type_of
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.arrivals import Arrivals
-from thidua.deciding.batch import read_item
+from thidua.deciding.batch import ReadItem, read_item
 from thidua.deciding.log_index import judged_by, recorded_event
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.signing import payload_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from thidua.deciding.batch import ReadItem
-    from thidua.log import Entry
 
 _CORRECTIONS: Final = wire_names(ClockCorrected)
 

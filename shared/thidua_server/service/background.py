@@ -11,9 +11,10 @@ import asyncio
 import math
 import time
 import traceback
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, suppress
 from dataclasses import KW_ONLY, dataclass, field
-from typing import TYPE_CHECKING, Final, NoReturn
+from typing import Final, NoReturn
 
 import structlog
 from prometheus_client.core import GaugeMetricFamily
@@ -22,9 +23,6 @@ from redis.exceptions import RedisError
 
 from thidua.errors import ThiduaError
 from thidua_server.service.tasks import ended
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 
 log = structlog.get_logger(__name__)
 

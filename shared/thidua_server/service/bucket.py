@@ -5,19 +5,17 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, BinaryIO, Final, Self
+from pathlib import Path
+from typing import Any, BinaryIO, Final, Self
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 from thidua.errors import RetryError, SettingsError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 CONNECT_SECONDS: Final = 3
 READ_SECONDS: Final = 5

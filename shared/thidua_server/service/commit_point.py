@@ -11,19 +11,16 @@ from __future__ import annotations
 import hashlib
 import json
 import secrets
+from collections.abc import Generator, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from itertools import islice
-from typing import TYPE_CHECKING, Final, Self
+from typing import Final, Self
 
 from thidua.errors import StopError
 from thidua.language import both
 from thidua_server.service.bucket import Bucket
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator, Mapping
-
-    from thidua_server.service.settings import Settings
+lazy from thidua_server.service.settings import Settings
 
 FORMAT: Final = 1
 IDENTITY: Final = "log.json"

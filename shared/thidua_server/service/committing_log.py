@@ -11,30 +11,24 @@ from __future__ import annotations
 import asyncio
 import secrets
 import time
+from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import structlog
 from redis.exceptions import RedisError
+lazy from redis.asyncio import Redis
 
 from thidua.errors import StopError
-from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed
+from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed, Names
 from thidua.log.names import parse_stream_id
 from thidua_server.redis_log.redis_log import Script, parse_append_reply
 from thidua_server.service.bucket import BucketUnavailableError
 from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
 from thidua_server.service.replayed_append import describe_batch
-from thidua_server.service.whole_log import WholeLog, whole_log
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterator
-
-    from redis.asyncio import Redis
-
-    from thidua.log import Names
-    from thidua_server.service.settings import Settings
-    from thidua_server.service.whole_log import Sealed
+from thidua_server.service.whole_log import Sealed, WholeLog, whole_log
+lazy from thidua_server.service.settings import Settings
 
 log = structlog.get_logger(__name__)
 

@@ -9,16 +9,15 @@ plain function on another thread.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
+
+lazy from faststream import StreamMessage
 
 from thidua.deciding.batch import InboxItem
 from thidua.log.names import parse_stream_id
 from thidua_server.redis_log.stray_entries import StrayEntryError, has_admission_form
 from thidua_server.service.in_order import RawEntry, raw_entries, traces_of
 from thidua_server.service.loop import inbox_item
-
-if TYPE_CHECKING:
-    from faststream import StreamMessage
 
 
 @dataclass(frozen=True, slots=True)

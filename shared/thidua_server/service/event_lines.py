@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import logging
 import time
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Callable, Sequence
+from typing import Any, Final
 
 import structlog
 
@@ -17,11 +18,7 @@ from thidua.contracts import CONTRACTS
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
 from thidua_server.service.logs import logger
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from thidua.deciding.batch import DecidedBatch, ReadItem
+lazy from thidua.deciding.batch import DecidedBatch, ReadItem
 
 log = logger()
 

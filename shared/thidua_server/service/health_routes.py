@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Awaitable, Callable
 
 from fastapi.responses import PlainTextResponse, Response
+lazy from fastapi import FastAPI
 
 from thidua_server.service.metrics import CONTENT_TYPE
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from fastapi import FastAPI
 
 
 def tell_health(

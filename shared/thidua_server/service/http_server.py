@@ -6,16 +6,14 @@ import asyncio
 import gc
 import os
 import threading
+from collections.abc import Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final
+from types import FrameType
+from typing import Any, Final
 
 import structlog
 import uvicorn
 from uvicorn.config import STARTUP_FAILURE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from types import FrameType
 
 log = structlog.get_logger(__name__)
 

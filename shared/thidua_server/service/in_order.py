@@ -10,25 +10,21 @@ tests/shared/server/test_stream_reader.py checks this behaviour.
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Awaitable, Callable
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, Final, Literal, TypedDict, cast
+from typing import Any, Final, Literal, TypedDict, cast
 
 import structlog
-from faststream import BaseMiddleware, StreamMessage
+from faststream import BaseMiddleware, ContextRepo, StreamMessage
 from faststream.redis import RedisRouter
 from faststream.redis.message import FAKE_CONSUMER, RedisBatchStreamMessage
 from redis.exceptions import RedisError
+lazy from faststream.redis.subscriber.usecases.stream_subscriber import StreamBatchSubscriber
 
 from thidua.deciding.service_keys import ServiceKeyUnregisteredError
 from thidua.errors import RetryError, StopError
 from thidua.log.names import parse_stream_id
 from thidua_server.service.logs import in_trace
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from faststream import ContextRepo
-    from faststream.redis.subscriber.usecases.stream_subscriber import StreamBatchSubscriber
 
 log = structlog.get_logger("thidua_server.service.stream_reader")
 

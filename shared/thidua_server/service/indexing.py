@@ -8,7 +8,8 @@ page.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
+from typing import Final, NamedTuple
 
 from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts.envelope import outline
@@ -17,12 +18,8 @@ from thidua.deciding.state import touched
 from thidua.errors import LogCorruptError, RetryError
 from thidua.signing import parse_jws
 from thidua_server.redis_log.entry_index import EntryIndex, Place
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
-
-    from thidua.log import Entry
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua.log import Entry
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 PAGE: Final = 1000
 _MULTI_SUBJECT_TYPES: Final = frozenset(

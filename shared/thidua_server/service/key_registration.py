@@ -6,19 +6,15 @@ The units service records every registration, its own key's included, so that on
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final
 
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import KeyRegisteredV2
-from thidua.deciding.batch import read_item
+from thidua.deciding.batch import InboxItem, ReadItem, read_item
 from thidua.deciding.service_keys import registers_service_key
 from thidua.signing import parse_jws, payload_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from thidua.deciding.batch import InboxItem, ReadItem
 
 _REGISTRATIONS: Final = wire_names(KeyRegisteredV2)
 

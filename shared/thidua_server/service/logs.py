@@ -11,16 +11,12 @@ from __future__ import annotations
 import logging
 import re
 import sys
-from contextlib import nullcontext, suppress
-from typing import TYPE_CHECKING, Any, Final, TextIO, cast
+from contextlib import AbstractContextManager, nullcontext, suppress
+from typing import Any, Final, TextIO, cast
 
 import structlog
 from structlog.tracebacks import ExceptionDictTransformer
-
-if TYPE_CHECKING:
-    from contextlib import AbstractContextManager
-
-    from structlog.typing import EventDict, FilteringBoundLogger, WrappedLogger
+lazy from structlog.typing import EventDict, FilteringBoundLogger, WrappedLogger
 
 _LEVELS: Final = {
     "debug": logging.DEBUG,

@@ -19,7 +19,7 @@ from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, nullcontext
 from functools import partial
 from itertools import dropwhile
-from typing import TYPE_CHECKING, TypeVar
+from typing import TypeVar
 
 import structlog
 
@@ -52,7 +52,7 @@ from thidua.log import (
     Shrunk,
     UnloggedAnswer,
 )
-from thidua.log.entry import arrival_of, read_entry
+from thidua.log.entry import Entry, arrival_of, read_entry
 from thidua.log.names import parse_stream_id
 from thidua.refusals import problem
 from thidua.refusals.fact_steps import Phrase
@@ -65,13 +65,9 @@ from thidua_server.service.event_lines import DecisionLines
 from thidua_server.service.key_registration import date_back, find_registrations
 from thidua_server.service.metrics import DecidingMetrics
 from thidua_server.service.recall import HistoryLoader, retry_if_archive_unreachable
-from thidua_server.service.tracing import BatchSpans
-
-if TYPE_CHECKING:
-    from thidua.deciding import Judge
-    from thidua.log.entry import Entry
-    from thidua_server.redis_log.entry_index import EntryIndex
-    from thidua_server.service.tracing import Tracing
+from thidua_server.service.tracing import BatchSpans, Tracing
+lazy from thidua.deciding import Judge
+lazy from thidua_server.redis_log.entry_index import EntryIndex
 
 T = TypeVar("T")
 log = structlog.get_logger(__name__)

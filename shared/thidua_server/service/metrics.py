@@ -10,8 +10,10 @@ from __future__ import annotations
 
 import shutil
 from collections import Counter as Tally
+from collections.abc import Collection, Iterable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, ProcessCollector
 from prometheus_client.exposition import CONTENT_TYPE_PLAIN_0_0_4, generate_latest
@@ -20,13 +22,8 @@ from redis.exceptions import RedisError
 from thidua.clock import WallClock
 from thidua_server.service.background import BackgroundTasks
 from thidua_server.service.optional_settings import rejections
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
-    from pathlib import Path
-
-    from thidua.log import AppendAnswer, AppendRequest
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua.log import AppendAnswer, AppendRequest
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 SECONDS: Final = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0)
 """The histogram bucket bounds, in seconds, for the duration of one batch."""

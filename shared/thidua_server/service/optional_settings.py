@@ -7,16 +7,14 @@ and the witnesses protect the log, so that running without them is worse than no
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, MutableMapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
 
 from thidua.errors import SettingsError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, MutableMapping
 
 log = structlog.get_logger(__name__)
 

@@ -8,16 +8,13 @@ appending an entry, so reporting after every entry would delay the entries that 
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable, Mapping
 from itertools import count
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua_server.service.background import BackgroundTask
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from thidua.log import EventLog
-    from thidua_server.service.in_order import OrderedReader
+lazy from thidua.log import EventLog
+lazy from thidua_server.service.in_order import OrderedReader
 
 LOOK_SECONDS: Final = 0.02
 """The interval in seconds at which the consumers' positions are polled while entries arrive."""

@@ -6,8 +6,10 @@ They are read from the log through its index when the service needs them to acce
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Set as AbstractSet
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import Final, TypeVar
 
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
@@ -17,14 +19,9 @@ from thidua.errors import LogTrimmedError, RetryError
 from thidua.language import both, message_of
 from thidua.signing import parse_jws
 from thidua_server.service.indexing import PAGE, complete, entries_under, read_all, standing
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-    from collections.abc import Set as AbstractSet
-
-    from thidua.deciding.batch import ReadItem
-    from thidua_server.redis_log.entry_index import EntryIndex
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua.deciding.batch import ReadItem
+lazy from thidua_server.redis_log.entry_index import EntryIndex
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 T = TypeVar("T")
 

@@ -6,7 +6,7 @@ uvloop raises ``RuntimeError`` for such a write, and redis-py translates only ``
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from redis.asyncio.connection import (
     AbstractConnection,
@@ -15,9 +15,7 @@ from redis.asyncio.connection import (
     UnixDomainSocketConnection,
 )
 from redis.exceptions import ConnectionError as RedisConnectionError
-
-if TYPE_CHECKING:
-    from redis.asyncio import Redis
+lazy from redis.asyncio import Redis
 
 
 class ClosedSocketMixin(AbstractConnection):

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import id_key, judged_by
-from thidua.log import NewEntry, Receipt, read_entry
+from thidua.log import Entry, NewEntry, Receipt, read_entry
 from thidua.signing.jws import read_accepted_jws
 from thidua_server.service.indexing import place_of
-
-if TYPE_CHECKING:
-    from thidua.log import Entry
-    from thidua_server.service.commit_point import Batch
+lazy from thidua_server.service.commit_point import Batch
 
 
 class ReplayedBatch(NamedTuple):

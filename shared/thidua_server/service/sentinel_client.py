@@ -11,8 +11,9 @@ from __future__ import annotations
 
 import asyncio
 import re
+from collections.abc import Iterable
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import structlog
 from faststream.redis import RedisSentinelBroker
@@ -35,11 +36,7 @@ from thidua_server.redis_log.replication import ReplicatedRedis
 from thidua_server.service.background import BackgroundTask
 from thidua_server.service.redis_connections import ClosedSocketMixin, translate_closed_sockets
 from thidua_server.service.tasks import ended
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from thidua_server.service.sentinel import Address, SentinelUrl
+lazy from thidua_server.service.sentinel import Address, SentinelUrl
 
 log = structlog.get_logger(__name__)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Literal, Self
+from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, SecretStr, ValidationError
 from pydantic_settings import (
@@ -12,12 +12,10 @@ from pydantic_settings import (
     PydanticBaseSettingsSource,
     SettingsConfigDict,
 )
+lazy from pydantic.fields import FieldInfo
 
 from thidua.errors import SettingsError
 from thidua_server.service.bucket import BucketAddress
-
-if TYPE_CHECKING:
-    from pydantic.fields import FieldInfo
 
 
 class FileSettingsSource(PydanticBaseSettingsSource):

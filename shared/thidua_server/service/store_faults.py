@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import ssl
+from collections.abc import Iterator
 from enum import Enum
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.errors import StopError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 class StoreFault(Enum):

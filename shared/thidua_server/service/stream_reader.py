@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any
+from collections.abc import Awaitable, Callable, Sequence
+from typing import Any
 
 from faststream.redis import RedisBroker, StreamSub
 from redis.asyncio import Redis
@@ -27,11 +27,7 @@ from thidua_server.service.redis_connections import translate_closed_sockets
 from thidua_server.service.sentinel import SentinelUrl, is_sentinel_url
 from thidua_server.service.sentinel_client import SentinelBroker, new_sentinel_client
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 Take = Callable[[list[RawEntry]], Awaitable[None]]
 

@@ -11,29 +11,24 @@ from __future__ import annotations
 
 import logging
 import threading
+from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext, suppress
-from typing import TYPE_CHECKING, Any, Final, Self
+from typing import Any, Final, Self
 
 from opentelemetry.context import Context
 from opentelemetry.trace import Span, SpanKind, set_span_in_context
 from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 from redis.exceptions import RedisError
+lazy from fastapi.telemetry import TelemetryConfig
+lazy from opentelemetry.sdk.trace.export import SpanExporter
+lazy from opentelemetry.sdk.trace.sampling import Sampler
 
 from thidua.clock import WallClock
 from thidua.contracts.envelope import Envelope, FormError
-from thidua.log import Appended
+from thidua.log import AppendAnswer, Appended, EventLog
 from thidua_server.service.logs import in_trace
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Mapping, Sequence
-
-    from fastapi.telemetry import TelemetryConfig
-    from opentelemetry.sdk.trace.export import SpanExporter
-    from opentelemetry.sdk.trace.sampling import Sampler
-
-    from thidua.deciding.batch import DecidedBatch, ReadItem
-    from thidua.log import AppendAnswer, EventLog
-    from thidua_server.service.settings import Settings
+lazy from thidua.deciding.batch import DecidedBatch, ReadItem
+lazy from thidua_server.service.settings import Settings
 
 SpanAttributes = dict[str, str | int]
 """The attributes of a span."""

@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Protocol
+
+lazy import httpx
+lazy from redis.asyncio import Redis
 
 from thidua.client.access import ACCESS_HEADER
 from thidua.errors import LogTrimmedError
@@ -14,15 +19,7 @@ from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, bundle_path, read_bundle, read_inside
 from thidua_server.redis_log.redis_log import RedisLog
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    import httpx
-    from redis.asyncio import Redis
-
-    from thidua_server.service.settings import Settings
+lazy from thidua_server.service.settings import Settings
 
 SECONDS = 10.0
 

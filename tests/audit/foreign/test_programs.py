@@ -5,7 +5,6 @@ from __future__ import annotations
 import shutil
 import subprocess
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pymerkle
 import pytest
@@ -14,9 +13,7 @@ from tests.audit.manipulations import bit, bundle
 from thidua.tlog.notes import read_checkpoint
 from thidua.tlog.proofs import prove
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
-
-if TYPE_CHECKING:
-    from tests.audit.copies import Copy
+lazy from tests.audit.copies import Copy
 
 pytestmark = pytest.mark.foreign
 

@@ -7,9 +7,10 @@ import re
 import shutil
 import subprocess
 import sys
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import httpx
 import pytest
@@ -25,9 +26,6 @@ from thidua.tlog.tiles import TileFolder
 from thidua.tlog.witness import write_request
 from thidua.tlog.writing import TileWriter
 from thidua_server.service.embedded_redis import free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 pytestmark = [pytest.mark.foreign, pytest.mark.long]
 

@@ -7,12 +7,13 @@ The server's simulated clock advances by one second for each event.
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 from services.archive.store import Archive
@@ -29,11 +30,7 @@ from thidua.clock import to_ms
 from thidua.signing import Algorithm, parse_jws
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.deciding.genesis import Founding
+lazy from thidua.deciding.genesis import Founding
 
 CYCLE = "BNV/KHOI-3/2023"
 CONFERENCE = "hn"

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Iterator
 from contextlib import chdir
 from itertools import count
+from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING
 
 import pytest
 from typer.testing import CliRunner
@@ -23,10 +24,6 @@ from tests.ballots.clients.town import (
 from tests.shared.custody.desks import CHEAP
 from thidua.cli import app, custody, trustee
 from thidua.contracts import secret_ballots as s
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 pytestmark = pytest.mark.system
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -14,9 +13,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.custody.voter import VoterDesk
 from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from tests.ballots.clients.people import CommandResult, Person
+lazy from tests.ballots.clients.people import CommandResult, Person
 
 pytestmark = pytest.mark.system
 

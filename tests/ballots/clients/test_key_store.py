@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from keyring.backends import fail
@@ -18,10 +19,6 @@ from tests.ballots.clients.town import (
 )
 from tests.shared.custody.stores import MemoryStore, with_store
 from thidua.contracts import secret_ballots as s
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 pytestmark = pytest.mark.system
 

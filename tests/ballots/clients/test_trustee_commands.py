@@ -11,7 +11,6 @@ import socket
 import subprocess
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -20,6 +19,7 @@ from tests.ballots.clients.house import CYCLE
 from tests.ballots.clients.town import (
     BALLOT,
     DRAFT,
+    Reached,
     VotingEnvironment,
     done,
     new_environment,
@@ -31,10 +31,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.custody.trustee import JOURNAL, PARTY, SHARE
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from tests.ballots.clients.people import CommandResult, Person
-    from tests.ballots.clients.town import Reached
+lazy from tests.ballots.clients.people import CommandResult, Person
 
 pytestmark = pytest.mark.system
 

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import timedelta
-from typing import TYPE_CHECKING, Any
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any
 
 from tests.ballots.clients.house import CONFERENCE, CYCLE, InProcessServer, Stage, begun, served
 from tests.ballots.clients.people import CommandResult, Person
@@ -14,13 +16,7 @@ from thidua.clock import format_instant
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.tools.demo.player import ScenarioPlayer
+lazy from services.tools.demo.player import ScenarioPlayer
 
 BALLOT = "b-bk"
 UNITS = ("SOA", "SOB", "SOC")

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import threading
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 from http.server import BaseHTTPRequestHandler
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import subprocess
 
 import httpx
 
@@ -16,13 +18,7 @@ from tests.support.loopback import listening
 from thidua.clock import format_instant
 from thidua.contracts.envelope import read_envelope
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    import subprocess
-    from collections.abc import Callable, Iterator, Mapping
-    from datetime import datetime
-
-    from services.tools.running.runtime.processes import System
+lazy from services.tools.running.runtime.processes import System
 
 ASKED = ("content-type", "prefer", "accept")
 """The request headers that the proxy forwards."""

@@ -7,16 +7,18 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from datetime import UTC, timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, override
+from typing import Final, override
+lazy import random
 
 from services.archive.store import SealedLog
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.tools.demo.format import read_scenario
-from services.tools.demo.sandbox import sandbox
+from services.tools.demo.sandbox import Sandbox, sandbox
 from tests.ballots.clients.house import UNTIL
 from tests.ballots.clients.people import CommandResult, Person
 from tests.ballots.clients.town import CYCLE, VotingEnvironment, done, move_in, recorded_data
@@ -31,13 +33,6 @@ from thidua.contracts.units import ClockAdvanced
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    import random
-    from collections.abc import Callable, Iterator, Mapping
-    from datetime import datetime
-
-    from services.tools.demo.sandbox import Sandbox
 
 """The seconds allowed for recovery after an injected failure."""
 PAUSE: Final = threading.Event()

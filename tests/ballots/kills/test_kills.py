@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 import random
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import pytest
 
@@ -26,10 +28,6 @@ from thidua.voting.canonical import hex_hash
 from thidua.voting.credentials import open_credential
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.verifying import Verified, verify_archive
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 pytestmark = pytest.mark.system
 

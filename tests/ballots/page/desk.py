@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, override
+from typing import Any, Final, override
 
 from services.ballots.page.setup import (
     CREDENTIAL_DIGITS,
@@ -19,7 +20,7 @@ from services.ballots.page.setup import (
 )
 from services.ballots.page.site import page_routes
 from tests.shared.server.browser.door import PROBLEM, Answer, Chains, Served, body_of, respond
-from tests.shared.voting.making import found
+from tests.shared.voting.making import Held, found
 from tests.support.clock import real_now
 from thidua.clock import parse_instant
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
@@ -30,12 +31,7 @@ from thidua.voting.ballots import check_ballot, read_ballot
 from thidua.voting.credentials import check_registration
 from thidua.voting.proofs import read_proof
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from tests.shared.voting.making import Held
-    from thidua.voting.questions import Question
+lazy from thidua.voting.questions import Question
 
 SUBJECT: Final = "BVHTTDL/BGPB/2026"
 BALLOT: Final = "co-thi-dua"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -10,9 +10,6 @@ from tests.ballots.page.modules import page_modules
 from tests.shared.voting.belenios_tool import accepted
 from tests.shared.voting.making import VOTES, found
 from thidua.voting.ballots import read_ballot
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.ballots
 

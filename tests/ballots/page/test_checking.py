@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from tests.ballots.page.desk import UNITS, Desk, desk
 from tests.ballots.page.modules import page_modules
@@ -17,12 +19,6 @@ from thidua.contracts.secret_ballots import TrackerChecked
 from thidua.refusals import Code, problem
 from thidua.voting.canonical import short_hash
 from thidua.voting.questions import approve, on_each
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 

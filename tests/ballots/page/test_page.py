@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from tests.ballots.page.bad_elections import CHANGES
 from tests.ballots.page.desk import UNITS, Desk, desk
@@ -24,11 +25,6 @@ from thidua.voting.canonical import short_hash, written
 from thidua.voting.challenge import check_challenge
 from thidua.voting.credentials import open_credential
 from thidua.voting.questions import approve, at_most, chair_and_deputy, on_each
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
+from pathlib import Path
 from secrets import randbelow
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 import pytest
@@ -32,13 +34,8 @@ from thidua.deciding.log_index import recorded_event
 from thidua.voting.ballots import read_ballot
 from thidua.voting.election import read_election
 from thidua.voting.tally import tally_in
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from services.tools.demo.player import ScenarioPlayer
-    from thidua.contracts import EventData
+lazy from services.tools.demo.player import ScenarioPlayer
+lazy from thidua.contracts import EventData
 
 # The browser logs each 401 response as an error.
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]

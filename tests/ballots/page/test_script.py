@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -13,7 +14,7 @@ from tests.ballots.page.bad_elections import CHANGES, DOCUMENT
 from tests.ballots.page.modules import page_modules
 from tests.shared.server.browser.script import Script, ScriptFaultError
 from tests.shared.voting.changing import fault_in, malformed_changes, misshapen, plausible_changes
-from tests.shared.voting.making import FORMS, GROUP, VOTES, appoint, chance, found
+from tests.shared.voting.making import FORMS, GROUP, VOTES, Held, appoint, chance, found
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.voting.ballots import MOST_BYTES, check_ballot, largest_ballot, read_ballot
 from thidua.voting.canonical import short_hash, written
@@ -28,11 +29,6 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.proofs import read_proof
 from thidua.voting.questions import Question, approve, at_most, chair_and_deputy, on_each
 from thidua.voting.trustees import read_trustees
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.shared.voting.making import Held
 
 pytestmark = pytest.mark.page
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -15,6 +15,7 @@ from tests.ballots.secret_ballots.phieu_kin import (
     FIRST,
     NAME,
     VOTED,
+    Held,
     custody,
     draft,
     drafted,
@@ -27,10 +28,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from services.ballots.page.setup import BallotBoxVote, BallotSetup
-    from tests.ballots.secret_ballots.phieu_kin import Held
+lazy from services.ballots.page.setup import BallotBoxVote, BallotSetup
 
 
 def told(held: Held, *, sandbox: bool = False) -> dict[str, Any]:

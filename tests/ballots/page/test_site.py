@@ -7,17 +7,15 @@ import gzip
 import json
 import re
 from base64 import b64encode
+from collections.abc import Callable
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from pydantic import ValidationError
 
 from services.ballots.page.routes import BallotsSettings
 from services.ballots.page.site import page_routes, static_files
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 DOOR = "https://so.example.vn"
 FILES = static_files()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import pytest
 from pydantic import ValidationError
@@ -20,9 +19,7 @@ from thidua.voting.ballots import read_ballot, sign_ballot
 from thidua.voting.canonical import written
 from thidua.voting.proofs import Ciphertext, added
 from thidua.voting.tally import add_up, last_of_each
-
-if TYPE_CHECKING:
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 VOTES = dict.fromkeys(UNITS, ("LCA", "LSN"))
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 import pytest
 
@@ -13,11 +14,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.exporting import Archives
 from thidua.voting.faults import BallotFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.contracts import Event, EventData
+lazy from thidua.contracts import Event, EventData
 
 pytestmark = pytest.mark.slow
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,9 +15,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.exporting import Archives
 from thidua.voting.verifying import verify_archive
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.ballots
 

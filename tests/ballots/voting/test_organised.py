@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -18,17 +17,14 @@ from tests.ballots.conference_2020 import (
 )
 from tests.ballots.remedies.stories import publish, vote, withdraw
 from tests.ballots.year_2020 import CHAIR, MINISTRY, NEXT, UNITS, accept, code_of, refusal
-from tests.support.story import local
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.deciding import Recorded, Refused
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from services.ballots.domain import Cycle
-    from tests.support.story import Story
+lazy from services.ballots.domain import Cycle
 
 AT = "2020-11-21 09:00"
 CHOICE = {"form": "choose", "places": 2}

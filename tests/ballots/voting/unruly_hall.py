@@ -6,7 +6,7 @@ import json
 from datetime import timedelta
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from random import Random
 
 from tests.ballots import conference_2020 as conf
 from tests.ballots.year_2020 import CHAIR, UNITS, accept
@@ -16,9 +16,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
-
-if TYPE_CHECKING:
-    from random import Random
 
 BALLOT = "bang-khen-bo"
 NOMINEE = "LSN"

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Coroutine
+from typing import Any
 
 import pytest
 import redis
@@ -15,9 +16,6 @@ from thidua.log import Names
 from thidua.tlog.faults import ArchiveFaultError
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine
 
 N = Names()
 BYTES = b"\x00\xff\n{"

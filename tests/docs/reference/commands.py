@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from tests.docs.reference.markdown import page, prose, table
 from tests.support.command_tree import commands
 from thidua.cli.help import SECTIONS, description_of, parameter_descriptions
 from thidua.language import Language, in_language
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _ADDED_BY_TYPER: Final = {"install_completion", "show_completion"}
 

@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from services.common.event_examples import example_events
-from services.portal.features.help.event_catalogue import EVENT_TYPES, MAIN_EVENTS, ROLE_NAMES
+from services.portal.features.help.event_catalogue import (
+    EVENT_TYPES,
+    MAIN_EVENTS,
+    ROLE_NAMES,
+    EventType,
+    Field,
+)
 from tests.docs.reference.markdown import codes, page, prose, table
 from thidua.contracts import SERVICES
 from thidua.contracts.base import Role
 from thidua.contracts.remedies import NoRemedy
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.portal.features.help.event_catalogue import EventType, Field
 
 
 def index_page() -> str:

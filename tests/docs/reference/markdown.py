@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import inspect
 import re
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Sequence
+from typing import Final
 
 NOTICE: Final = "*`make golden` generates this page from the code. Do not edit it.*"
 VIETNAMESE_NOTICE: Final = "*Trang này do `make golden` tạo từ mã nguồn; không sửa trực tiếp.*"

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from pydantic import SecretStr
 
@@ -18,9 +19,6 @@ from tests.docs.markdown_pages import ROOT, text
 from tests.docs.reference.attributes import attribute_docstrings
 from tests.docs.reference.markdown import page, prose, table
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _CLASSES: Final = {
     "Limits at the door": (DoorSettings,),

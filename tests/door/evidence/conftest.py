@@ -1,7 +1,7 @@
 from __future__ import annotations
 
+from collections.abc import AsyncIterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 import pytest_asyncio
@@ -9,9 +9,6 @@ import pytest_asyncio
 from tests.door.evidence.sender import Sender
 from tests.door.evidence.store_settings import store_settings
 from tests.door.stack import DoorStack, play_until_cross_check, running_stack
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import hashlib
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from tests.door.stack import CYCLE
+lazy import httpx
+
+from tests.door.stack import CYCLE, DoorStack
 from tests.support.clock import unix_time
 from tests.support.waiting import until
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
-
-if TYPE_CHECKING:
-    import httpx
-
-    from tests.door.stack import DoorStack
 
 UPLOADS = "/v1/evidence/uploads"
 TUS = {"tus-resumable": "1.0.0"}

@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import json
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 import pytest
@@ -28,9 +28,6 @@ from thidua.contracts.units import FileTakenDown
 from thidua.signing import parse_jws
 from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.embedded_redis import free_port
-
-if TYPE_CHECKING:
-    from contextlib import AbstractAsyncContextManager
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from cryptography import x509
@@ -33,11 +33,7 @@ from tests.support.clock import real_now
 from thidua.clock import to_ms
 from thidua.errors import SettingsError
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.door.stack import DoorStack
+lazy from tests.door.stack import DoorStack
 
 pytestmark = [pytest.mark.real_clock, pytest.mark.slow]
 

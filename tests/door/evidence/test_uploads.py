@@ -5,7 +5,8 @@ from __future__ import annotations
 import asyncio
 import base64
 import hashlib
-from typing import TYPE_CHECKING
+from collections.abc import AsyncIterator
+from typing import BinaryIO
 
 import pytest
 
@@ -16,10 +17,6 @@ from tests.door.evidence.sender import TUS, UPLOADS, Sender
 from tests.door.stack import AUTHORITY, CYCLE, DoorStack
 from tests.support.clock import unix_time
 from thidua.signing import Algorithm
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-    from typing import BinaryIO
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -9,16 +9,13 @@ from __future__ import annotations
 import os
 import re
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, Page, expect
 
 from tests.portal.support.review_questions import confirm_all
 from tests.shared.server.browser.actions import follow, screenshot
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Locator, Page
 
 MOST_CLICKS: Final = 8
 

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, Page, expect
 
 from services.portal.core.desk.request_context import ROOT, SANDBOX_TIME
 from services.portal.core.forms.form_parsing import format_input, to_form_input
@@ -14,16 +16,9 @@ from tests.portal.support.navigation import listed_forms, task_pages
 from tests.portal.support.review_questions import confirm_all
 from tests.shared.server.browser.actions import follow
 from thidua.contracts.ballots import VoteCast, VoteCorrected
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from playwright.sync_api import Locator, Page
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.tools.demo.format import Line
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.forms.field_specs import FieldSpec
+lazy from services.tools.demo.format import Line
 
 PASSPHRASE: Final = "mot cum tu du dai"
 _ELSE: Final = """(meant) => [...new Set([...document.getElementById("form").elements]

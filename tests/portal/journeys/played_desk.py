@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final, override
+from pathlib import Path
+from types import TracebackType
+from typing import Any, Final, override
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from services.ballots.page.routes import build_voting_page_routes
 from services.portal.core.desk.request_context import ROOT
@@ -18,22 +22,12 @@ from tests.portal.support.review_questions import confirm_all, confirm_step, nam
 from tests.portal.support.sitting import open_key
 from tests.shared.server.browser.actions import follow
 from tests.support.played import with_lines
-from thidua.contracts import SERVICES, service_of
+from thidua.contracts import SERVICES, EventData, service_of
 from thidua.contracts.units import ClockAdvanced, RulebookAdopted, RulebookAdoptedV2
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from datetime import datetime
-    from pathlib import Path
-    from types import TracebackType
-
-    from playwright.sync_api import Page
-
-    from services.tools.demo.format import Line, Scenario
-    from thidua.client.door_client import Publisher
-    from thidua.contracts import EventData
+lazy from services.tools.demo.format import Line, Scenario
+lazy from thidua.client.door_client import Publisher
 
 WHOLE: Final = [pytest.mark.desk, pytest.mark.long]
 """Marks tests that ``make test-browser`` leaves out."""

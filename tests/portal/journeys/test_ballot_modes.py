@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import pytest
+lazy from playwright.sync_api import Page
 
 from services.tools.demo.format import read_scenario
 from tests.portal.journeys.first_ballot import first_ballot, opens
@@ -13,13 +16,6 @@ from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from tests.support.paths import THREE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
 
 pytestmark = WHOLE
 

@@ -2,26 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, Scenario, read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from tests.support.paths import TIE_FOR_ONE_PLACE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from playwright.sync_api import Page
-
-    from services.tools.demo.format import Line, Scenario
 
 pytestmark = WHOLE
 

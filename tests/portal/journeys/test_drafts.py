@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, Page, expect
 
 from services.tools.demo.format import read_scenario
 from tests.portal.journeys.person import PASSPHRASE
@@ -20,15 +22,8 @@ from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import ReportSubmittedV2
 from thidua.deciding.log_index import recorded_event
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from playwright.sync_api import Locator, Page
-
-    from services.tools.demo.player import ScenarioPlayer
-    from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.demo.player import ScenarioPlayer
+lazy from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.desk
 

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime
-from typing import TYPE_CHECKING
+from pathlib import Path
+
+lazy from playwright.sync_api import Page
 
 from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated, with_rules
@@ -11,12 +14,6 @@ from tests.portal.site.screens import Visitor, says
 from tests.support.paths import SEED
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from playwright.sync_api import Page
 
 pytestmark = WHOLE
 

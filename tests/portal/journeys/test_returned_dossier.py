@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable
+from pathlib import Path
+from typing import Final
+
+lazy from playwright.sync_api import Page
 
 from services.portal.core.desk.request_context import ROOT
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from tests.support.paths import SEED
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
-    from services.tools.demo.format import Line
 
 pytestmark = WHOLE
 

@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
+
+lazy from playwright.sync_api import Page
 
 from services.portal.core.desk.request_context import ROOT
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from tests.support.paths import THREE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
-    from services.tools.demo.format import Line
 
 pytestmark = WHOLE
 

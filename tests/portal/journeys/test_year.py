@@ -9,17 +9,20 @@ from __future__ import annotations
 import json
 import os
 import time
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 import pytest
+lazy from playwright.sync_api import Page
 
 from services.archive.store import SealedLog
 from services.portal.core.desk.form_validation import input_field_specs
-from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.desk.tasks import Task, available_tasks
 from services.portal.core.ledger.ledger import LiveLedger
-from services.tools.demo.format import read_scenario
-from services.tools.demo.player import UNIT_REGISTERED
+from services.tools.demo.format import Line, read_scenario
+from services.tools.demo.player import UNIT_REGISTERED, ScenarioPlayer
 from tests.portal.journeys.person import Person
 from tests.shared.server.browser.threads import browser_sandbox
 from tests.support.paths import SEED
@@ -29,18 +32,8 @@ from thidua.client.door_client import DoorClient
 from thidua.contracts import CONTRACTS, SERVICES, Event, upcast
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.offers import hypothetical_event
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.tools.demo.format import Line
-    from services.tools.demo.player import ScenarioPlayer
-    from services.tools.demo.sandbox import Sandbox
+lazy from services.portal.core.forms.field_specs import FieldSpec
+lazy from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.desk
 

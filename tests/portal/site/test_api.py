@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import pytest
+lazy import httpx
+lazy from fastapi import FastAPI
 
 from services.reporting.engine.database import create_bookkeeping_tables, open_engine
 from tests.portal.support.sites import site_on
@@ -18,13 +22,6 @@ from thidua.tlog.notes import read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.proofs import read_proof
 from thidua.tlog.tiles import bundle_path
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
 
 YEAR = f"/v1/cycles/{CYCLE}"
 BELOW_YEAR = re.compile(r"/v1/cycles/\{authority}/\{cluster}/\{year}/[\w-]+")

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from tests.portal.site.open_pledge import WORDS, pledge_is_open, said, sits_down
 from tests.portal.support.clicking import click_on, follow, open_form
@@ -14,12 +15,6 @@ from tests.portal.support.open_desk import OpenDesk
 from tests.shared.server.browser.axe import barriers
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from playwright.sync_api import Page
-
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 

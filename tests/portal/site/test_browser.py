@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -23,13 +25,8 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding.log_index import recorded_event
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.tools.demo.player import ScenarioPlayer
-    from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.demo.player import ScenarioPlayer
+lazy from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.page
 

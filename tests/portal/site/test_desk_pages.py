@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import AsyncIterator
 
 import httpx
 import pytest
@@ -12,9 +12,6 @@ from tests.portal.support.forms import DESK, form_of, to_be_signed
 from tests.portal.support.html import Page
 from tests.portal.support.moments import sla_scores, sla_signs
 from tests.portal.support.open_desk import OpenDesk, stopped_before
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 
 @pytest.fixture(scope="module")

@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from tests.portal.site.open_pledge import WORDS, pledge_is_open, said, sits_down
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.waiting import wait_until
 from thidua.contracts import pledges as p
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 

@@ -5,13 +5,15 @@ from __future__ import annotations
 import asyncio
 import gzip
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 from urllib.parse import quote, urlencode
 
 import httpx
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+lazy from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.core.rendering.formatting import Formatter
@@ -30,12 +32,6 @@ from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV2
 from thidua.refusals import Code, problem
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from fastapi import FastAPI
-    from sqlalchemy import Engine
 
 YEAR = f"/nam/{CYCLE}"
 CODES = {

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import pytest
+lazy from playwright.sync_api import Page
 
 from tests.portal.site.screens import (
     CYCLE,
@@ -13,12 +15,6 @@ from tests.portal.site.screens import (
     says,
 )
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
 
 pytestmark = pytest.mark.page
 

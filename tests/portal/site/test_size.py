@@ -5,7 +5,8 @@ from __future__ import annotations
 import gzip
 import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 from urllib.parse import urljoin
 
 import httpx
@@ -18,11 +19,7 @@ from tests.portal.support.navigation import listed_forms, task_pages
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.tools.demo.many_units import year_of
 from thidua.contracts import CONTRACTS
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.tools.demo.format import Line
+lazy from services.tools.demo.format import Line
 
 pytestmark = pytest.mark.system
 

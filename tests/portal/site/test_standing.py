@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.queries.year.board import read_progress_board
 from tests.portal.support.html import Page
-from tests.portal.support.sites import followed, site_on
+from tests.portal.support.sites import Visit, followed, site_on
 from tests.portal.support.story_sites import DAY, told
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import (
@@ -29,12 +29,7 @@ from tests.units import year_2020
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.portal.support.sites import Visit
-    from thidua.contracts.base import EventData
+lazy from thidua.contracts.base import EventData
 
 
 def given(code: str, award: str = FLAG) -> b.AwardDecided:

@@ -3,29 +3,23 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, Final
 
 import pytest
 
 from services.portal.core.desk.form_validation import input_field_specs, validate_form
-from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.desk.tasks import Task, available_tasks
 from services.portal.core.forms.form_parsing import to_form_input
 from services.portal.core.ledger.dry_run import try_event
-from services.portal.core.ledger.ledger import empty_ledger, load_service_rules
-from services.tools.demo.format import read_scenario
+from services.portal.core.ledger.ledger import Ledger, empty_ledger, load_service_rules
+from services.tools.demo.format import Line, read_scenario
 from services.tools.demo.sandbox import plan_sandbox_log
 from tests.support.paths import SEED
 from thidua.clock import from_ms
 from thidua.contracts import CONTRACTS, Event
 from thidua.deciding.genesis import founding_events
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
-    from services.tools.demo.format import Line
 
 pytestmark = pytest.mark.slow
 

@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from services.tools.demo.format import Line
+lazy from services.tools.demo.format import Line
 
 
 def sla_signs(line: Line) -> bool:

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import html
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator
 
 from services.portal.core.desk.request_context import ROOT
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 
 def task_pages(

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 from functools import cache
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final, override
+from pathlib import Path
+from typing import Any, Final, override
 
 import httpx
 from fastapi import FastAPI
+lazy from playwright.sync_api import Page
 
 from services.archive.store import Archive, SealedLog
 from services.common.access.guard import AccessConfiguration
@@ -21,7 +24,7 @@ from services.portal.core.ledger.ledger import Ledger, LiveLedger
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.engine.database import open_engine
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, Scenario, read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.installing.new_log import plan_new_log
@@ -35,7 +38,7 @@ from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import Publisher
 from thidua.client.receipts import hash_in
 from thidua.clock import to_ms
-from thidua.contracts import SERVICES
+from thidua.contracts import SERVICES, EventData
 from thidua.contracts.envelope import as_event, read_envelope
 from thidua.contracts.units import ClockAdvanced
 from thidua.deciding.judge_versions import NEWEST
@@ -45,16 +48,7 @@ from thidua.signing import Algorithm, parse_jws
 from thidua.tlog.notes import NoteSigner
 from thidua.words.terms import CLUSTER
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
-    from services.tools.demo.format import Line, Scenario
-    from thidua.contracts import EventData
-    from thidua.deciding.genesis import Founding
+lazy from thidua.deciding.genesis import Founding
 
 ORIGIN: Final = "so.example.vn/p0"
 AUTHORITY: Final = "BVHTTDL"

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import httpx
 import pytest
 from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from services.archive.store import SealedLog
 from services.portal.site import add_site
@@ -19,13 +19,7 @@ from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
 from tests.reporting.year import year_2020
 from tests.support.empty_read_models import start_projector
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterator
-
-    from sqlalchemy import Engine
-
-    from tests.reporting.entries import Entries
+lazy from tests.reporting.entries import Entries
 
 
 def site_on(

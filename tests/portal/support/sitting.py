@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable
+from typing import Final
 
 from cryptography.hazmat.primitives.serialization import (
     BestAvailableEncryption,
@@ -10,14 +11,10 @@ from cryptography.hazmat.primitives.serialization import (
     PrivateFormat,
     load_pem_private_key,
 )
+lazy from playwright.sync_api import Page
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from playwright.sync_api import Page
-
-    from thidua.client.door_client import Publisher
-    from thidua.signing import SigningKey
+lazy from thidua.client.door_client import Publisher
+lazy from thidua.signing import SigningKey
 
 PASSPHRASE: Final = "mot cum tu du dai"
 

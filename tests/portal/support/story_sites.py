@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Sequence
 from datetime import date
-from typing import TYPE_CHECKING
+from pathlib import Path
+
+lazy import httpx
+lazy from fastapi import FastAPI
 
 from services.reporting.engine.database import open_engine
 from tests.portal.support.html import Page
@@ -13,14 +17,6 @@ from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding, spring
 from tests.support.empty_read_models import start_projector
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
-
 
 DAY = date(2020, 11, 21)
 

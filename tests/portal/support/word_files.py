@@ -4,17 +4,13 @@ from __future__ import annotations
 
 import io
 import zipfile
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 from xml.etree import ElementTree as ET
 
 from docx import Document
 from docx.table import Table
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from docx.document import Document as Word
+lazy from docx.document import Document as Word
 
 
 @dataclass(frozen=True)

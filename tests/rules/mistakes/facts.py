@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import fields, is_dataclass, replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from pydantic import BaseModel
 
-from tests.rules.mistakes.years import state
+from tests.rules.mistakes.years import Year, state
 from thidua.deciding.registry import Frame
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.rules.mistakes.years import Year
-    from tests.system.together import Together
+lazy from tests.system.together import Together
 
 _HISTORY: Final = frozenset(
     {

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator
 from contextlib import suppress
 from datetime import date, datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from pydantic import ValidationError
 
 from thidua.contracts.remedies import REMEDIES, Remedy
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.rules.mistakes.years import Year
-    from thidua.contracts import EventData
+lazy from tests.rules.mistakes.years import Year
+lazy from thidua.contracts import EventData
 
 KINDS: Final = ("number", "unit", "date", "choice", "duplicate", "omission", "text", "early")
 """

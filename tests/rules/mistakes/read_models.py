@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import ExitStack
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.engine.database import (
     create_bookkeeping_tables,
@@ -20,10 +20,8 @@ from services.reporting.queries.outcome import read_cycle_outcome
 from thidua.clock import format_instant
 from thidua.contracts.registry import service_of
 from thidua.deciding.judge_versions import NEWEST
-
-if TYPE_CHECKING:
-    from tests.system.together import Together
-    from thidua.contracts import Event
+lazy from tests.system.together import Together
+lazy from thidua.contracts import Event
 
 
 def projected_outcome(log: Together, cycle: str) -> dict[str, Any]:

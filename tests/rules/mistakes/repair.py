@@ -11,9 +11,9 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from tests.rules.mistakes.years import Step, state
+from tests.rules.mistakes.years import Step, Year, state
 from tests.units.any_events import withdrawal_of
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -26,11 +26,8 @@ from thidua.deciding import Refused
 from thidua.deciding.registry import local_day
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from tests.rules.mistakes.mistakes import Mistake
-    from tests.rules.mistakes.years import Year
-    from thidua.contracts import EventData
+lazy from tests.rules.mistakes.mistakes import Mistake
+lazy from thidua.contracts import EventData
 
 POINTS: Final = ("before the ranking", "after the ranking", "after the awards")
 REASON: Final = "Nhập nhầm"

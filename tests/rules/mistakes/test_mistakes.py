@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 import random
 from collections import Counter
+from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import Any, Final, get_args
 
 import pytest
 
@@ -24,11 +25,7 @@ from thidua.contracts.recording import RecordingEvent
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_type
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.contracts import Event, EventData
+lazy from thidua.contracts import Event, EventData
 
 pytestmark = pytest.mark.slow
 

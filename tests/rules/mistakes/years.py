@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cache, cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import services.tools.demo
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Scenario, read_scenario
 from tests.rules.mistakes.extra_lines import EXTRA_FIELDS, EXTRA_LINES
 from tests.shared.contracts.schemas import GOLDEN
 from tests.support.story import local
@@ -23,12 +24,7 @@ from thidua.deciding import Recorded
 from thidua.deciding.genesis import Founding, founding_events
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from services.tools.demo.format import Scenario
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 FOLDER: Final = Path(services.tools.demo.__file__).parent
 SHIPPED: Final = tuple(sorted(path.stem for path in FOLDER.glob("*.jsonl")))

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date
-from typing import TYPE_CHECKING
 
 from tests.rules.reference import model
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.rules.reference.installation import Published
+lazy from tests.rules.reference.installation import Published
 
 
 class FaultError(AssertionError):

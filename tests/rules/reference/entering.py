@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable
 from datetime import date
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from tests.rules.reference import model
 from tests.rules.reference.installation import (
@@ -27,9 +28,6 @@ from tests.rules.reference.items import (
     report_deadline,
 )
 from tests.rules.reference.office import OFFICE, Office
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 _DECISIONS: Final = ("protest", "corrected", "review", "deduction")
 _DEPENDENTS: Final = {

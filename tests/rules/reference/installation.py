@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 import re
 from copy import copy
-from datetime import date
+from datetime import date, datetime
 from fractions import Fraction
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, override
+from typing import Any, Final, NamedTuple, override
 
 from services.reporting.engine.database import (
     create_bookkeeping_tables,
@@ -32,11 +32,7 @@ from thidua.clock import format_instant
 from thidua.contracts import units as u
 from thidua.contracts.registry import CONTRACTS, service_of
 from thidua.deciding import Refused
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 AUTHORITY: Final = "TINH"
 FILE: Final = "ab" * 32

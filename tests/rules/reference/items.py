@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import date, timedelta
 from fractions import Fraction
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+lazy from random import Random
 
 from tests.rules.reference import model
 from tests.rules.reference.installation import AUTHORITY
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from random import Random
 
 CHAIR, DEPUTY = "A1", "B1"
 FOUNDERS: Final = (CHAIR, DEPUTY, "C1", "D1")

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from tests.rules.reference.installation import AUTHORITY, Signer, Step, withdrawal
 from tests.rules.reference.items import (
@@ -22,11 +23,7 @@ from tests.rules.reference.items import (
     event_for,
 )
 from tests.rules.reference.office import FIRST_YEAR, OFFICE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from tests.rules.reference.cluster import Cluster
+lazy from tests.rules.reference.cluster import Cluster
 
 
 def _work(c: Cluster, year: int) -> None:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date, timedelta
 from functools import cache, partial
 from itertools import product
 from random import Random
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from tests.rules.reference import model
 from tests.rules.reference.checks import FaultError, check_published
@@ -27,9 +28,6 @@ from tests.system.together import SERVICES
 from thidua.clock import start_of_local_day
 from thidua.deciding import Refused
 from thidua.deciding.judge_versions import NEWEST
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 FIRST_YEAR: Final = 2024
 OFFICE: Final = Signer(AUTHORITY)

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, override
+from typing import override
 
 import keyring
 from keyring.backend import KeyringBackend
 from keyring.errors import KeyringLocked
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 class MemoryStore(KeyringBackend):

@@ -6,10 +6,10 @@ import json
 import subprocess
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from tests.shared.excel.workbooks import CYCLE, SCENARIO, score_sheet
 from thidua.cli.app import app
@@ -28,9 +28,6 @@ from thidua.excel.rules import (
 )
 from thidua.excel.template import template
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from click.testing import Result
 
 FROM = ("--from", str(SCENARIO), "--cycle", CYCLE)
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -19,10 +21,6 @@ from thidua.contracts import units as u
 from thidua.excel.checking import check
 from thidua.excel.evidence import beside
 from thidua.excel.template import HEADING_ROW
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 REPORT = {
     "Đơn vị": "LCA",

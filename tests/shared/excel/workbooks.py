@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import io
 import zipfile
+from collections.abc import Callable
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import openpyxl
 
 from thidua.excel.forms import FORMS
 from thidua.excel.rules import Kind, Rules, gather, read_events
 from thidua.excel.template import HEADING_ROW, template
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.excel.checking import Report
+lazy from thidua.excel.checking import Report
 
 SCENARIO = Path(__file__).parents[3] / "services" / "tools" / "demo" / "border-2020.jsonl"
 CYCLE = "BVHTTDL/BGPB/2020"

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -12,10 +14,6 @@ from tests.shared.publishing.desk import CommandResult, Desk
 from tests.shared.publishing.pretend import KEY, ORIGIN, PretendDoor
 from tests.shared.publishing.serving import served
 from thidua.cli import app
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 @pytest.fixture

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from tests.shared.publishing.pretend import PretendDoor
+lazy from tests.shared.publishing.pretend import PretendDoor
 
 AWAY = "http://127.0.0.1:9"
 EVENT: dict[str, Any] = {

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
-from tests.shared.publishing.pretend import ORIGIN
+from tests.shared.publishing.pretend import ORIGIN, PretendDoor
 from tests.support.loopback import listening
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.shared.publishing.pretend import PretendDoor
 
 
 @contextmanager

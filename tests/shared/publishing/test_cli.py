@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.shared.publishing.desk import AWAY
+from tests.shared.publishing.desk import AWAY, CommandResult, Desk
 from tests.shared.publishing.pretend import KEY, ORIGIN
 from tests.shared.server.browser.door import sealed
 from tests.support.languages import assert_only
@@ -16,9 +15,6 @@ from thidua.cli.event_file import parse_events
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import ReceiptClaims, parse_receipt, sign_receipt
 from thidua.signing import Algorithm, SigningKey, check_possession, parse_jws
-
-if TYPE_CHECKING:
-    from tests.shared.publishing.desk import CommandResult, Desk
 
 pytestmark = pytest.mark.slow
 

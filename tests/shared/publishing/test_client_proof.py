@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from http.server import BaseHTTPRequestHandler
-from typing import TYPE_CHECKING
 
 import pytest
 from cryptography.hazmat.primitives.serialization import (
@@ -14,9 +13,7 @@ from cryptography.hazmat.primitives.serialization import (
 
 from tests.support.certificates import AUTHORITY, KEY, issued
 from tests.support.loopback import listening
-
-if TYPE_CHECKING:
-    from tests.shared.publishing.desk import Desk
+lazy from tests.shared.publishing.desk import Desk
 
 TOKEN = "k9-f3xq-very-long-token"
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import zipfile
+from collections.abc import Callable
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import given, settings
@@ -25,11 +26,7 @@ from thidua.client.packages import (
     told_of,
 )
 from thidua.signing import Algorithm, SigningKey, sign
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from thidua.client.publisher_client import PublisherClient
+lazy from thidua.client.publisher_client import PublisherClient
 
 pytestmark = pytest.mark.slow
 

@@ -4,21 +4,16 @@ from __future__ import annotations
 
 import json
 import unicodedata
-from typing import TYPE_CHECKING
+from collections.abc import Callable
+from pathlib import Path
 
 import pytest
-from typer.testing import CliRunner
+from typer.testing import CliRunner, Result
 
 from tests.support.command_tree import app_for
 from thidua.cli.personal import NoValueError
 from thidua.client.personal_data import DisclosureError, read_disclosure
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from typer.testing import Result
 
 KEY = SigningKey.generate(Algorithm.ES256)
 NAME = "Nguyễn Thị Sông Hương"

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.shared.publishing.desk import AWAY
+from tests.shared.publishing.desk import AWAY, Desk
 from tests.shared.publishing.pretend import KEY, ORIGIN
 from thidua.client.door_client import DoorUnreachableError
 from thidua.client.uploads import EvidenceClient
 from thidua.refusals import CATALOGUE, Code
-
-if TYPE_CHECKING:
-    from tests.shared.publishing.desk import Desk
 
 
 @pytest.mark.parametrize("url", ["nonsense", "127.0.0.1:8081", "ftp://so.example.vn", "http://"])

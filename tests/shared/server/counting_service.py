@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any, override
+from typing import Any, override
 
 from tests.support.memory_log import MemoryLog
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
-from thidua.contracts import Event
+from thidua.contracts import Event, EventData
 from thidua.contracts.pledges import PledgeConcluded, PledgeSigned
 from thidua.contracts.units import (
     CycleClosed,
@@ -21,16 +22,10 @@ from thidua.deciding.batch import InboxItem, Signer
 from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import ChainHead, id_key
-from thidua.log import AppendRequest, FirstEntries, read_entry, write_recorded
+from thidua.log import AppendAnswer, AppendRequest, FirstEntries, read_entry, write_recorded
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
 from thidua_server.service.loop import DecisionLoop
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from thidua.contracts import EventData
-    from thidua.log import AppendAnswer
 
 ORIGIN = "so.example.vn/p0"
 BEFORE = "BVHTTDL/BGPB/2019"

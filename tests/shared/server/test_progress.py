@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from itertools import count
-from typing import TYPE_CHECKING, override
+from typing import override
 
 from tests.support.memory_log import MemoryLog
 from tests.support.waiting import until
 from thidua_server.service.progress import TELL_EVERY, ProgressReporter
 from thidua_server.service.tasks import ended
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable, Mapping
 
 
 class Counting(MemoryLog):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, override
+from typing import override
 
 import pytest
 from redis.exceptions import ConnectionError as RedisConnectionError
@@ -10,16 +10,13 @@ from redis.exceptions import ConnectionError as RedisConnectionError
 from services.units.domain import JUDGE
 from tests.support.memory_log import MemoryLog
 from thidua.deciding.batch import Signer
-from thidua.log import Admission, Admitted, Names
+from thidua.log import Admission, Admitted, AppendAnswer, AppendRequest, Names
 from thidua.signing import Algorithm, SigningKey
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.app import DecidingService
 from thidua_server.service.decoders import InboxBatch
 from thidua_server.service.loop import DecisionLoop
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from thidua.log import AppendAnswer, AppendRequest
 
 ORIGIN = "sandbox/test"
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ssl
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import psycopg
 import pytest
@@ -15,9 +15,6 @@ from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
 from thidua_server.service.stream_reader import new_client, wait_for_redis
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 @pytest.fixture(scope="module")

@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 import gc
 import warnings
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 import pytest
@@ -17,13 +17,8 @@ from tests.support.waiting import until
 from thidua.errors import GateClosedError, LogShrunkError
 from thidua_server.service import stream_reader
 from thidua_server.service.embedded_redis import LOOPBACK
-from thidua_server.service.in_order import SEVERAL
+from thidua_server.service.in_order import SEVERAL, RawEntry
 from thidua_server.service.stream_reader import Follower, new_broker, new_client
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-
-    from thidua_server.service.in_order import RawEntry
 
 STREAM = "{p0}:log"
 

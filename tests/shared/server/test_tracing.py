@@ -6,13 +6,15 @@ import socket
 import subprocess
 import sys
 import threading
-from typing import TYPE_CHECKING, Any, override
+from collections.abc import Iterator
+from typing import Any, override
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from redis.exceptions import ResponseError
+lazy from opentelemetry.sdk.trace import ReadableSpan
 
 from tests.shared.server.counting_service import (
     BEFORE,
@@ -30,13 +32,7 @@ from thidua_server.service import tracing as tracing_module
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.settings import Settings
 from thidua_server.service.tracing import ConsumerSpans, Tracing, stop, traced, traceparent
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from opentelemetry.sdk.trace import ReadableSpan
-
-    from thidua.deciding.batch import InboxItem
+lazy from thidua.deciding.batch import InboxItem
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
 SENT = f"00-{TRACE}-00f067aa0ba902b7-01"

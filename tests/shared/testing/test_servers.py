@@ -1,9 +1,9 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from types import ModuleType
-from typing import TYPE_CHECKING
 
 import psycopg
 import pytest
@@ -11,18 +11,19 @@ import redis
 from sqlalchemy import make_url
 
 from tests.support import servers
-from tests.support.servers import ServerMissingError, own_redis, redis_binary, redis_server
+from tests.support.servers import (
+    Generation,
+    ServerMissingError,
+    own_redis,
+    redis_binary,
+    redis_server,
+)
 from thidua_server.service.embedded_redis import (
     LOOPBACK,
     NoServerError,
     NotStartedError,
     installed_server,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from tests.support.servers import Generation
 
 GENERATIONS = tuple(
     pytest.param(name, version, marks=pytest.mark.redis)

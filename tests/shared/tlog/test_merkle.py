@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
 from hypothesis import given
 from hypothesis import strategies as st
+lazy import pytest
 
 from thidua.tlog.merkle import (
     EMPTY_ROOT,
@@ -19,9 +19,6 @@ from thidua.tlog.merkle import (
 )
 from thidua.tlog.tiles import TileFolder
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    import pytest
 
 # The eight inputs and roots that every implementation of Certificate Transparency is tested with.
 INPUTS = [

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -24,9 +24,6 @@ from thidua.tlog.policy import Group, Policy, read_policy, write_policy
 from thidua.tlog.proofs import prove, read_proof
 from thidua.tlog.tiles import TileFolder, bundle_path, read_bundle, tile_path, write_bundle
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 ORIGIN = "log.example.vn/su-kien/p0"
 LOG = NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import json
 import shutil
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 import typer
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.tools.backing_up.backup_command import backup
@@ -24,14 +26,7 @@ from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import Policy
 from thidua.tlog.witness import Witness
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from click.testing import Result
-
-    from thidua.client.door_client import DoorClient
+lazy from thidua.client.door_client import DoorClient
 
 RUN = CliRunner()
 BACKUP = typer.Typer()

@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 import typer
@@ -54,16 +54,13 @@ from services.tools.monitoring.status import status
 from services.tools.running.trim_log import count_backed_up_entries
 from tests.support.clock import real_now
 from tests.support.languages import assert_only
-from tests.tools.backing_up.houses import own_redis, restored
+from tests.tools.backing_up.houses import Played, own_redis, restored
 from thidua.log import Names
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import free_port
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from tests.tools.backing_up.houses import Played
 
 pytestmark = pytest.mark.system
 

@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from tests.support.story import local
 from tests.system.together import SERVICES, Together
 from tests.units import year_2020 as year
+from thidua.contracts import EventData, upcast
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts import upcast
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import Offer, offers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from thidua.contracts import EventData
 
 SINCE: Final = date(2009, 2, 13)
 MINUTE: Final = timedelta(minutes=1)

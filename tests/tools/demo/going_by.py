@@ -2,29 +2,24 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator
+from datetime import datetime
+from pathlib import Path
+from typing import Any, Final
 
 from services.tools.demo.sandbox import JUDGES
 from tests.support.played import played
+from thidua.contracts import Event, service_of, upcast
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import pledges as p
-from thidua.contracts import service_of, upcast
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.deciding.log_index import datetime_from_ms, open_jws
 from thidua.deciding.offers import Offer, offers
 from thidua.deciding.state import Folded
-from thidua.log import read_entry
+from thidua.log import Entry, read_entry
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-    from pathlib import Path
-
-    from thidua.contracts import Event
-    from thidua.log import Entry
 
 NAMES: Final = {
     u.ScoreProtestedV3: "protest",

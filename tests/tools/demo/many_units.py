@@ -3,15 +3,11 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Sequence
+from typing import Any, Final
 
-from services.tools.demo.format import Scenario, read_scenario
+from services.tools.demo.format import Line, Scenario, read_scenario
 from tests.support.paths import SEED
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.tools.demo.format import Line
 
 MODEL: Final = "DBN"
 PLACE: Final = "Điện Biên"

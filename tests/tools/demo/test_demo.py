@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -18,9 +18,6 @@ from services.tools.running.runtime import processes
 from services.tools.running.runtime.processes import System
 from tests.support.paths import SEED
 from thidua_server.service.embedded_redis import NotStartedError, RedisServer
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 YEAR = read_scenario(SEED)
 HEAVY = ("fastapi", "faststream", "pydantic_settings", "redis", "sqlalchemy", "thidua.contracts")

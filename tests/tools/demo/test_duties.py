@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from typing import Final
 
 import pytest
 
@@ -15,9 +16,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
-
-if TYPE_CHECKING:
-    from datetime import datetime
 
 pytestmark = pytest.mark.slow
 

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import random
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import pytest
 
 from services.tools.demo.shipped import SEED
 from tests.tools.demo.going_by import Year, is_it
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 HERE: Final = Path(__file__).parent
 SCENARIOS: Final = (SEED, HERE / "three-2023.jsonl", HERE / "tie-for-one-place.jsonl")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -16,9 +16,7 @@ from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_frame, evolve_reg
 from thidua.deciding.log_index import ServiceState, recorded_event
 from thidua.deciding.registry import Frame, Registry
 from thidua.log import read_entry
-
-if TYPE_CHECKING:
-    from thidua.deciding import Judge
+lazy from thidua.deciding import Judge
 
 ALL = frozenset(contract.data for contract in CONTRACTS.values())
 OTHER = Path(__file__).parent / "three-2023.jsonl"

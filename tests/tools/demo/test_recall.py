@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pytest
 
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from services.tools.demo.shipped import SEED
 from tests.support.memory_log import MemoryLog
@@ -21,7 +22,7 @@ from thidua.clock import to_ms
 from thidua.contracts import service_of
 from thidua.contracts import units as u
 from thidua.deciding.batch import Signer
-from thidua.deciding.genesis import first_entries
+from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.log_index import id_key
 from thidua.log import Admission, Admitted, FirstEntries, Names
 from thidua.signing import Algorithm, SigningKey, payload_of, possession_proof
@@ -34,12 +35,6 @@ from thidua_server.service.loop import DecisionLoop, InboxItem, inbox_item
 from thidua_server.service.recall import NotRecalledError
 from thidua_server.service.stream_reader import new_client
 from thidua_server.service.whole_log import WholeLog
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterator, Sequence
-
-    from services.tools.demo.format import Line
-    from thidua.deciding.genesis import Founding
 
 pytestmark = pytest.mark.slow
 

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator
 from itertools import pairwise
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import httpx
 import pytest
+lazy from sqlalchemy import Engine
 
 from services.door.outcomes import UnloggedResponse
 from services.door.recent_events import RecentEventCache
@@ -42,13 +44,7 @@ from thidua.deciding.frozen import omit
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
 from thidua_server.law.in_force import templates
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sqlalchemy import Engine
-
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 FOREIGN: Final = {
     "khoi-so": "[Cc]ụm|CỤM",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 import pytest
@@ -21,9 +21,7 @@ from thidua.contracts import ballots as b
 from thidua.deciding.log_index import recorded_event
 from thidua.language import Language
 from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 SCENARIO = Path(__file__).parent / "tie-for-one-place.jsonl"
 CYCLE = "BVHTTDL/CUM3/2025"

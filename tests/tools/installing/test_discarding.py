@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 import redis
 import typer
 from sqlalchemy import inspect
 from typer.testing import CliRunner
+lazy from click.testing import Result
 
 from services.common.installation.home_folder import RECORD
 from services.reporting.engine.database import create_bookkeeping_tables, open_engine
@@ -20,9 +21,6 @@ from services.tools.installing.init import init
 from services.tools.restoring.steps.stored_data import StillRunningError
 from thidua.log import Names
 from thidua_server.service.commit_point import Batch, CommitPoint
-
-if TYPE_CHECKING:
-    from click.testing import Result
 
 N = Names()
 REAL, TRIAL = "thidua.test/p0", "sandbox/thidua.test/p0"

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 import redis
 import typer
-from sqlalchemy import update
+from sqlalchemy import Engine, update
+lazy from click.testing import Result
 
 from services.caretaker.backups.checking import verify_backup
 from services.reporting.engine.database import (
@@ -22,17 +25,8 @@ from services.reporting.engine.database import (
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.live import Projector
 from services.tools.installing.upgrading import REPORTING, upgrade
-from tests.tools.backing_up.houses import RUN, Installation, another, restored
+from tests.tools.backing_up.houses import RUN, Installation, Played, another, restored
 from thidua.deciding.judge_versions import NEWEST
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from click.testing import Result
-    from sqlalchemy import Engine
-
-    from tests.tools.backing_up.houses import Played
 
 pytestmark = pytest.mark.system
 

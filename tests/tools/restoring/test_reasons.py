@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
+lazy import typer
 
 from services.tools.running.log_app import app
 from tests.tools.backing_up.houses import RESTORE, RUN
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    import typer
 
 
 @pytest.mark.parametrize(("command", "name"), [(app, ["restore"]), (RESTORE, [])])

@@ -6,7 +6,7 @@ import json
 import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 import pytest
@@ -17,7 +17,7 @@ from services.caretaker.backups.manifest import MANIFEST, SUM, checksum_file_con
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.live import Projector
-from services.tools.demo.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES, Sandbox
 from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.restoring.steps.newer_backups import describe_newer_backup
 from tests.support.servers import own_redis
@@ -27,6 +27,7 @@ from tests.tools.backing_up.houses import (
     CYCLE,
     REASON,
     Installation,
+    Played,
     another,
     at_rest,
     prints,
@@ -39,10 +40,6 @@ from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from services.tools.demo.sandbox import Sandbox
-    from tests.tools.backing_up.houses import Played
 
 pytestmark = pytest.mark.system
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 import pytest
@@ -17,7 +18,14 @@ from services.tools.restoring.steps.witnesses import (
     check_no_entries_lost,
     query_witnesses,
 )
-from tests.tools.backing_up.houses import REASON, another, restored, witness_of
+from tests.tools.backing_up.houses import (
+    REASON,
+    Installation,
+    Played,
+    another,
+    restored,
+    witness_of,
+)
 from thidua.cli.witness import witness_server
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
@@ -28,12 +36,6 @@ from thidua.tlog.policy import NONE, Group, Policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
 from thidua.tlog.witness import Witness, write_request
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from tests.tools.backing_up.houses import Installation, Played
 
 pytestmark = pytest.mark.system
 

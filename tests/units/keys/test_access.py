@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -11,10 +10,8 @@ from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused, with_units
 from thidua.contracts import units as u
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from tests.support.story import Story
+lazy from services.units.domain import Cycle
+lazy from tests.support.story import Story
 
 AT = "2020-02-01 08:00"
 GRANTED = u.AccessGranted(unit="LCA", basis="QĐ 12/QĐ-BVHTTDL")

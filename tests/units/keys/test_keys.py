@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import UTC, date, datetime
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -13,15 +12,12 @@ from tests.units.keys.key_events import AT, FIRST, SECOND, THIRD, key, with_key
 from tests.units.scenarios import ORIGIN, accept, assert_refused
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
-from thidua.deciding import Recorded
+from thidua.deciding import Judgement, Recorded
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.signing import Algorithm, SigningKey, possession_proof
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from tests.support.story import Story
-    from thidua.deciding import Judgement
+lazy from services.units.domain import Cycle
+lazy from tests.support.story import Story
 
 ES256 = SigningKey.generate(Algorithm.ES256)
 

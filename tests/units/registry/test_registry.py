@@ -4,27 +4,22 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 import pytest
 
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused
+from thidua.contracts import EventData, upcast
 from thidua.contracts import units as u
-from thidua.contracts import upcast
 from thidua.contracts.base import Deadline, Share
 from thidua.contracts.rulebook import Council, Deadlines
-from thidua.deciding import Recorded
+from thidua.deciding import Judgement, Recorded
 from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
 from thidua_server.rules.working_days import add_working_days
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from tests.support.story import Story
-    from thidua.contracts import EventData
-    from thidua.deciding import Judgement
+lazy from services.units.domain import Cycle
+lazy from tests.support.story import Story
 
 AT = "2025-06-20 08:00"
 MERGER = date(2025, 7, 1)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -14,10 +13,8 @@ from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Band
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from tests.support.story import Story
+lazy from services.units.domain import Cycle
+lazy from tests.support.story import Story
 
 PLANNED = "2020-08-17 10:00"
 CHECKED = "2020-11-07 09:00"

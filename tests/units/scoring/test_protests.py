@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -11,10 +10,8 @@ from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, answer, assert_refused, protest
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from tests.support.story import Story
+lazy from services.units.domain import Cycle
+lazy from tests.support.story import Story
 
 CHECKED = "2020-11-07 09:00"
 PROTESTED = "2020-11-12 09:00"

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from operator import itemgetter
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.awards.council import (
     increment_title_revision,
@@ -48,10 +48,7 @@ from thidua_server.rules.awards import (
     reward_on,
     suspension_bars_award,
 )
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import AwardProcessState, Cycle
-
+lazy from services.ballots.domain.state import AwardProcessState, Cycle
 
 Events = b.AwardDecidedV2 | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
 _Reapplied = b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
@@ -484,7 +481,7 @@ def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
         )
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.AwardDecidedV2: decide_award_decided,
         b.AwardRefused: decide_award_refused,

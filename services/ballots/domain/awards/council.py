@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.event_context import (
     EventContext,
@@ -23,9 +23,7 @@ from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.awards import CouncilVote, council_votes_in_force
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import AwardProcessState, Cycle
+lazy from services.ballots.domain.state import AwardProcessState, Cycle
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -204,10 +202,10 @@ def vote_actions(context: EventContext) -> Iterator[Offer]:
         yield Offer(voted, context.frame.subject, input_fields, is_required=bool(waiting))
 
 
-QUOTAS: Final = Topic[b.QuotaSet](
+QUOTAS: Final[Topic[b.QuotaSet]] = Topic[b.QuotaSet](
     rules={b.QuotaSet: decide_quota_set}, evolve=evolve, undo=undo, authority_actions=quota_actions
 )
-VOTES: Final = Topic[b.CouncilVoted](
+VOTES: Final[Topic[b.CouncilVoted]] = Topic[b.CouncilVoted](
     rules={b.CouncilVoted: decide_council_voted},
     evolve=evolve,
     undo=undo,

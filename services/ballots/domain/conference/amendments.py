@@ -6,8 +6,6 @@ Later events rest on both, so neither is decided as if the original had never be
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.ballots.domain.officers import check_moved_elections, redate_elections
 from services.ballots.domain.recheck.comparison import recount_all
 from services.ballots.domain.recheck.recount import retyped_count
@@ -22,10 +20,8 @@ from thidua.deciding.steps import step_key, steps_out_of_order, with_step
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.corrections import unknown_item_refusal
-
-if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.event_context import EventContext
+lazy from services.ballots.domain.state import Cycle
 
 Events = b.ConferenceOpened | b.VoteRecorded
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from functools import wraps
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Self
+from typing import Final, Literal, NamedTuple, Self
 
 from services.ballots.domain.conference.standing import may_review_year, meetings_of_kind
 from services.ballots.domain.event_context import (
@@ -28,10 +28,7 @@ from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.deciding.rule_versions import UNAPPROVED_RANKING_NAMED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = (
     b.ConferenceConvened
@@ -606,7 +603,7 @@ def _available_counting_board_actions(
         yield Offer(elected, context.frame.subject, frozenset({"members"}))
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.ConferenceConvened: decide_conference_convened,
         b.ConferenceOpened: decide_conference_opened,
@@ -625,5 +622,5 @@ TOPIC: Final = Topic[Events](
     check_withdrawable=check_withdrawable,
     chair_actions=chair_actions,
 )
-CLOSING: Final = Topic[Events](rules={}, chair_actions=_closing_actions)
+CLOSING: Final[Topic[Events]] = Topic[Events](rules={}, chair_actions=_closing_actions)
 """The actions that end a conference, which are listed after those of its ballots."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.conference.meeting import (
     check_current_ranking,
@@ -25,10 +25,7 @@ from thidua.deciding.offers import HASH, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.deadlines import missed_deadline_refusal
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = b.RankingApproved | b.ClusterReportSubmitted
 
@@ -149,7 +146,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     yield Offer(reported, subject, frozenset({"document"}), until, is_required=is_required)
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.RankingApproved: decide_ranking_approved,
         b.ClusterReportSubmitted: decide_cluster_report_submitted,

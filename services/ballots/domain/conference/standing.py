@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from thidua_server.rules.meetings import MeetingKind, had_vacancy, meeting_kind
 from thidua_server.rules.seats import Seat, seats_on
-
-if TYPE_CHECKING:
-    from services.ballots.domain.conference.meeting import Conference
-    from services.ballots.domain.event_context import EventContext
+lazy from services.ballots.domain.conference.meeting import Conference
+lazy from services.ballots.domain.event_context import EventContext
 
 
 def kind_of(conference: Conference, context: EventContext) -> MeetingKind:

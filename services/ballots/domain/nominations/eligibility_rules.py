@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.nominations.eligibility import (
     NOT_RANKED,
@@ -40,11 +40,8 @@ from thidua.deciding.rule_versions import (
     SIGNER_ELIGIBLE_ALONE_SINCE,
 )
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.event_context import EventContext
+lazy from services.ballots.domain.state import Cycle
 
 _MAX_REASON_LENGTH: Final = 80
 _MAX_UNITS: Final = 64

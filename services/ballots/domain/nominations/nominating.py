@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.awards.conferring import check_exclusive_titles
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
@@ -27,10 +27,7 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = b.NominationSubmitted | b.StateTitleProposed
 
@@ -274,7 +271,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
                 yield Offer(proposed, subject, frozenset({"unit", "basis"}))
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.NominationSubmitted: decide_nomination_submitted,
         b.StateTitleProposed: decide_state_title_proposed,

@@ -5,18 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame
-
-if TYPE_CHECKING:
-    from services.ballots.domain.event_context import UnitTitle
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.event_context import UnitTitle
+lazy from services.ballots.domain.state import Cycle
 
 ResultKey = tuple[str, str, str | None]
 """A result's kind, its ballot or title, and its unit."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.awards.conferring import check_prerequisites, check_reward_amount
 from services.ballots.domain.event_context import EventContext, UnitTitle, build_event_context
@@ -21,10 +21,8 @@ from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, View
 from thidua.deciding.offers import NOTHING, hypothetical_event
 from thidua_server.rules.topic import only_generated
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-    from thidua.contracts.topics.voting import RecheckCause
+lazy from services.ballots.domain.state import Cycle
+lazy from thidua.contracts.topics.voting import RecheckCause
 
 
 def due_rechecks(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:
@@ -177,7 +175,7 @@ def _version_at(view: View[Cycle], subject: str, rx: datetime) -> int:
     return max((one for one in activated if one[0] <= rx), default=(rx, first))[1]
 
 
-TOPIC: Final = Topic[b.ResultRechecked](
+TOPIC: Final[Topic[b.ResultRechecked]] = Topic[b.ResultRechecked](
     rules=only_generated(b.ResultRechecked),
     evolve=circumstances.evolve,
     follows=circumstances.FOLLOWED,

@@ -9,12 +9,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from services.ballots.domain.event_context import OfficeHoldersAndSeats, departed_nominees
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeHoldersAndSeats,
+    departed_nominees,
+)
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.recheck.circumstances import Occasion, attending
-from services.ballots.domain.voting.ballot import Proposal
+from services.ballots.domain.voting.ballot import Ballot, Proposal
 from services.ballots.domain.voting.consensus import consensus_proposals
 from services.ballots.domain.voting.counting import check_count_totals
 from services.ballots.domain.voting.opening import number_of_winners_allowed
@@ -32,12 +36,8 @@ from thidua.contracts.base import next_year
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame, active_members
 from thidua.deciding.rule_versions import DEPARTED_NOMINEE_DROPS_OUT_SINCE
-
-if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.state import Cycle
-    from services.ballots.domain.voting.ballot import Ballot
-    from thidua.contracts.topics.voting import RecheckCause
+lazy from services.ballots.domain.state import Cycle
+lazy from thidua.contracts.topics.voting import RecheckCause
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
 from services.ballots.domain.conference.standing import seats_of
@@ -50,10 +50,7 @@ from thidua.voting.ballots import MOST_BYTES, largest_ballot
 from thidua.voting.canonical import hex_hash
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import places
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 _LARGE_GROUP_SIZE = 5
 """The size from which a trustee group must tolerate the loss of two key holders."""
@@ -470,6 +467,6 @@ def trustee_groups(authority: str, members: Sequence[str]) -> tuple[s.TrusteeGro
     )
 
 
-TOPIC: Final = Topic[s.ElectionDrafted](
+TOPIC: Final[Topic[s.ElectionDrafted]] = Topic[s.ElectionDrafted](
     rules={s.ElectionDrafted: decide_election_drafted}, evolve=evolve, chair_actions=chair_actions
 )

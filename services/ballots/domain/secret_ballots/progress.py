@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal
+from datetime import datetime
+from typing import Literal
 
 from services.ballots.domain.secret_ballots.drafting import units_at_hand, voting_round_number
 from services.ballots.domain.secret_ballots.secret_count import decryption_deadline
 from services.ballots.domain.voting.opening import voter_roll
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Sequence
-    from datetime import datetime
-
-    from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.secret_ballots.elections import Election
-    from services.ballots.domain.voting.agenda import AgendaItem
-    from services.ballots.domain.voting.ballot import Ballot
-    from thidua.contracts.secret_ballots import ElectionDrafted
+lazy from services.ballots.domain.event_context import EventContext
+lazy from services.ballots.domain.secret_ballots.elections import Election
+lazy from services.ballots.domain.voting.agenda import AgendaItem
+lazy from services.ballots.domain.voting.ballot import Ballot
+lazy from thidua.contracts.secret_ballots import ElectionDrafted
 
 Stage = Literal["keys", "confirming", "registering", "opening", "voting", "decrypting", "unused"]
 """A draft is ``unused`` if it can no longer be opened. Its shares cannot be destroyed until it is voided."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from services.ballots.domain.event_context import OfficeHoldersAndSeats
 from services.ballots.domain.secret_ballots.crypto_records import parse_election, verified_trustees
@@ -23,9 +23,7 @@ from thidua.voting.tally import (
     open_tally,
     read_partial_decryption,
 )
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.state import Cycle
 
 
 def close_secret_ballot(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.secret_ballots.crypto_records import (
@@ -35,10 +35,7 @@ from thidua.voting.credentials import check_registration
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import proof_in
 from thidua_server.rules.topic import only_generated
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = s.CredentialRegistered | s.SecretVoteCast | s.TrackerChecked
 _Derived = s.ElectionOpened | s.TallyEncrypted
@@ -294,7 +291,7 @@ def _available_secret_ballot_actions(
         yield Offer(s.TrackerChecked(ballot=name, tracker=vote.tracker), subject)
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         s.CredentialRegistered: decide_credential_registered,
         s.SecretVoteCast: decide_secret_vote_cast,

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import wraps
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.secret_ballots.crypto_records import (
@@ -46,10 +46,7 @@ from thidua.voting.rounds import (
 )
 from thidua.voting.tally import read_partial_decryption, tally_in
 from thidua_server.rules.topic import only_generated
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 _KeyEvent = s.TrusteeCommitted | s.TrusteePublished | s.TrusteeSharesSealed | s.TrusteeKeyConfirmed
 
@@ -286,7 +283,7 @@ def _mark_share_destroyed(
     }
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         s.TrusteeCommitted: decide_key_generation,
         s.TrusteePublished: decide_key_generation,

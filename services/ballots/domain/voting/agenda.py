@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.ballots.domain.conference.standing import seats_of
-from services.ballots.domain.event_context import check_candidate
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeHoldersAndSeats,
+    check_candidate,
+)
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.nominations.nominating import check_eligibility, nominated_or_all
 from services.ballots.domain.voting.opening import (
@@ -22,14 +27,9 @@ from thidua.contracts import ballots as b
 from thidua.deciding import Refused
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
-    from services.ballots.domain.voting.ballot import Ballot
-    from thidua.contracts.rulebook import Question
-    from thidua.deciding.registry import Frame
+lazy from services.ballots.domain.voting.ballot import Ballot
+lazy from thidua.contracts.rulebook import Question
+lazy from thidua.deciding.registry import Frame
 
 
 class Candidate(NamedTuple):

@@ -8,17 +8,15 @@ so that changing the list takes no right or protection from a unit.
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.voting.outcome import count_participants
 from thidua.contracts import ballots as b
 from thidua.deciding.frozen import replace
 from thidua.deciding.rule_versions import ATTENDANCE_HISTORY_SINCE
-
-if TYPE_CHECKING:
-    from services.ballots.domain.conference.meeting import Conference
-    from services.ballots.domain.state import Cycle
-    from services.ballots.domain.voting.ballot import Ballot
+lazy from services.ballots.domain.conference.meeting import Conference
+lazy from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.voting.ballot import Ballot
 
 Changes = b.AttendanceRecorded | b.ConferenceTakenOver | b.ConferenceOpened
 """The events that, also when corrected or withdrawn, can change who attends or presides."""

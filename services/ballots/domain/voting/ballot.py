@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Literal, Self
+from typing import Literal, Self
 
 from services.ballots.domain.event_context import EventContext, UnitTitle, dependent_event_refusal
 from services.ballots.domain.nominations.eligibility import OFFICES
@@ -16,9 +16,7 @@ from thidua.deciding.frozen import replace
 from thidua.deciding.steps import Signing
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.state import Cycle
 
 
 @dataclass(frozen=True)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.ballots.domain.conference.meeting import Conference, check_ranking_approved
 from services.ballots.domain.event_context import (
     EventContext,
@@ -24,9 +22,7 @@ from thidua.contracts.rulebook import TitleV3
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.state import Cycle
 
 
 def decide_title_agreed(data: b.TitleAgreed, context: EventContext) -> Judgement:

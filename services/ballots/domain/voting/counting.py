@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import wraps
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.conference.meeting import Conference
 from services.ballots.domain.event_context import (
@@ -22,10 +22,7 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = (
     b.SlipsIssued | b.BoxSealed | b.BoxOpened | b.CountRecorded | b.CountSigned | b.CountDisputed
@@ -394,7 +391,7 @@ def _available_next_count_action(
     )
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.SlipsIssued: decide_slips_issued,
         b.BoxSealed: decide_box_sealed_or_opened,

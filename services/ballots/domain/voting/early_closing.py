@@ -60,6 +60,6 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
             yield Offer(b.RollCallClosed(ballot=ballot.name), subject, due=ballot.closes)
 
 
-TOPIC: Final = Topic[b.RollCallClosed](
+TOPIC: Final[Topic[b.RollCallClosed]] = Topic[b.RollCallClosed](
     rules={b.RollCallClosed: decide_roll_call_closed}, chair_actions=chair_actions
 )

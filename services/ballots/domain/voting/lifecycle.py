@@ -8,7 +8,7 @@ annulled in the same way.
 from __future__ import annotations
 
 from datetime import datetime
-from typing import TYPE_CHECKING, Final, Literal, cast
+from typing import Final, Literal, cast
 
 from services.ballots.domain.awards.council import increment_title_revision
 from services.ballots.domain.event_context import (
@@ -51,10 +51,7 @@ from thidua.deciding.rule_versions import (
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.topic import only_generated
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = b.BallotOpened | b.BallotExtended | b.BallotVoided | b.TieDecided | b.TitleAgreed
 
@@ -352,7 +349,7 @@ def annulment_events(
     ]
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.BallotOpened: decide_ballot_opened,
         b.BallotExtended: decide_ballot_extended,

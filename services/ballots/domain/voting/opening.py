@@ -7,7 +7,6 @@ They check the voting mode, the round and the nominees, and they fix the list of
 from __future__ import annotations
 
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from services.ballots.domain.awards.council import quota_exceeded_refusal
 from services.ballots.domain.conference.meeting import Conference, check_ranking_approved
@@ -42,9 +41,7 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.state import Cycle
 
 
 def decide_opening(

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
 from services.ballots.domain.conference.standing import may_review_year, meetings_of_kind, seats_of
-from services.ballots.domain.event_context import check_candidate
+from services.ballots.domain.event_context import EventContext, check_candidate
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.nominations.nominating import nominated_or_all
 from services.ballots.domain.voting.agenda import without_leavers
@@ -22,13 +23,8 @@ from thidua.deciding.rule_versions import (
     FREE_PLACES_VOTED_AGAIN_SINCE,
     NOMINEE_VOTED_ON_ONCE_SINCE,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.state import Cycle
-    from services.ballots.domain.voting.ballot import Ballot
+lazy from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.voting.ballot import Ballot
 
 _DAY: Final = timedelta(days=1)
 _CONFERENCE_ROLL_CALL_DURATION: Final = timedelta(minutes=5)

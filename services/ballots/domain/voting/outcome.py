@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from services.ballots.domain.event_context import OfficeHoldersAndSeats
 from services.ballots.domain.nominations.eligibility import OFFICES
@@ -26,10 +26,7 @@ from thidua.deciding.rule_versions import (
     REVOTE_NEEDS_ONE_VOTE_SINCE,
     TIE_NOT_BROKEN_BY_CODE_SINCE,
 )
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 BallotCount = b.CountRecorded | b.VoteRecorded
 """The figures of a ballot that people counted, as opposed to one whose individual votes are in the log."""

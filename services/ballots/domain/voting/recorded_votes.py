@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.topic import Topic
@@ -16,10 +16,8 @@ from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fa
 from thidua.deciding.frozen import replace
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-    from thidua.contracts import Event
+lazy from services.ballots.domain.state import Cycle
+lazy from thidua.contracts import Event
 
 MODES: Final[dict[str, b.Mode]] = {"hands": "roll-call", "paper": "paper"}
 
@@ -91,4 +89,6 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     return replace(cycle, recorded_votes={**cycle.recorded_votes, data.ballot: data})
 
 
-TOPIC: Final = Topic[b.VoteRecorded](rules={b.VoteRecorded: decide_vote_recorded}, evolve=evolve)
+TOPIC: Final[Topic[b.VoteRecorded]] = Topic[b.VoteRecorded](
+    rules={b.VoteRecorded: decide_vote_recorded}, evolve=evolve
+)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.ballots.domain.event_context import (
     EventContext,
@@ -35,10 +35,7 @@ from thidua.deciding.rule_versions import ATTENDANCE_HISTORY_SINCE
 from thidua.deciding.steps import Signing
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
-
+lazy from services.ballots.domain.state import Cycle
 
 Events = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived
 """The non-secret vote events, which change only their own ballot."""
@@ -403,7 +400,7 @@ def _build_blank_vote(ballot: Ballot) -> b.Marks:
     return dict.fromkeys(ballot.nominees, "none")
 
 
-TOPIC: Final = Topic[Events](
+TOPIC: Final[Topic[Events]] = Topic[Events](
     rules={
         b.VoteCast: decide_vote_cast_or_corrected,
         b.VoteCorrected: decide_vote_cast_or_corrected,

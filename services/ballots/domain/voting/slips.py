@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from services.ballots.domain.voting.agenda import agenda_item, suggested_nominees
-
-if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.voting.agenda import AgendaItem
-    from thidua.contracts.rulebook import Question
+from services.ballots.domain.voting.agenda import AgendaItem, agenda_item, suggested_nominees
+lazy from services.ballots.domain.event_context import EventContext
+lazy from thidua.contracts.rulebook import Question
 
 
 class Slip(NamedTuple):

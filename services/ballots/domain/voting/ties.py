@@ -6,8 +6,6 @@ The conference, the chair or a deputy makes the decision.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -35,9 +33,7 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.ballots.domain.state import Cycle
+lazy from services.ballots.domain.state import Cycle
 
 
 def decide_tie_decided(data: b.TieDecided, context: EventContext) -> Judgement:

@@ -5,31 +5,26 @@ from __future__ import annotations
 import fcntl
 import os
 import shutil
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import structlog
 
 from services.caretaker.backups.evidence_copy import content_name
 from services.caretaker.backups.history import History, LogEnd
-from services.caretaker.backups.manifest import ARCHIVE, read_manifest
+from services.caretaker.backups.manifest import ARCHIVE, Manifest, read_manifest
 from services.caretaker.backups.marker import EXTRA_SUFFIX, extra_marker_path, is_replayed
-from services.caretaker.backups.retention import parse_backup_names
+from services.caretaker.backups.retention import BackupName, parse_backup_names
 from services.caretaker.backups.rotation import ExtraSummary
 from services.caretaker.backups.schedule.backup_state import DAMAGED_FOLDER, WORK_FOLDER
 from thidua.errors import RetryError
 from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import TileFolder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import Manifest
-    from services.caretaker.backups.retention import BackupName
-    from services.caretaker.health.backup_marker import BackupMarker
+lazy from services.caretaker.health.backup_marker import BackupMarker
 
 log = structlog.get_logger(__name__)
 

@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 from services.caretaker.backups.destination import WrongFolderError
-from services.caretaker.backups.schedule.backup_status import read_folder
+from services.caretaker.backups.schedule.backup_status import BackupStatus, read_folder
 from services.common.installation.reaching import FolderSilentError
 from thidua.clock import WallClock, parse_instant
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.caretaker.backups.schedule.backup_status import BackupStatus
 
 
 class BackupMetrics(Collector):

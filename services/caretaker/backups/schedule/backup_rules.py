@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Callable, Container, Sequence
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.caretaker.health.backup_report import (
     BACKUP_NOT_COPIED,
@@ -15,22 +17,17 @@ from services.common.installation.key_digests import list_secret_names, split_di
 from services.common.installation.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.clock import LOCAL
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Sequence
-    from pathlib import Path
-
-    from services.caretaker.backups.retention import BackupName
-    from services.caretaker.backups.schedule.backup_state import (
-        AnyTask,
-        Copies,
-        EvidenceGaps,
-        Failure,
-        Schedule,
-        Task,
-        TaskState,
-    )
-    from services.caretaker.health.backup_marker import BackupMarker
+lazy from services.caretaker.backups.retention import BackupName
+lazy from services.caretaker.backups.schedule.backup_state import (
+    AnyTask,
+    Copies,
+    EvidenceGaps,
+    Failure,
+    Schedule,
+    Task,
+    TaskState,
+)
+lazy from services.caretaker.health.backup_marker import BackupMarker
 
 HOUR: Final = timedelta(hours=1)
 GRACE: Final = 2 * HOUR

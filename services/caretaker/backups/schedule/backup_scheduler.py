@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import secrets
 import time
+from collections.abc import Callable, Mapping
 from contextlib import ExitStack, suppress
-from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from datetime import datetime, timedelta
+from typing import Final
 
 import structlog
 
@@ -21,11 +22,12 @@ from services.caretaker.backups.destination import (
 )
 from services.caretaker.backups.history import History, LogEnd
 from services.caretaker.backups.marker import read_backup_marker, record_verification
-from services.caretaker.backups.retention import BackupName
+from services.caretaker.backups.retention import BackupName, ExpiryTime
 from services.caretaker.backups.rotation import KEPT_EXTRAS, select_expired, select_superseded
 from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
 from services.caretaker.backups.schedule.backup_rules import VAULT_AGE, is_due
 from services.caretaker.backups.schedule.backup_state import (
+    AnyTask,
     Contents,
     Failure,
     Schedule,
@@ -47,21 +49,18 @@ from services.caretaker.backups.schedule.task_process import (
     cpu_seconds,
 )
 from services.caretaker.health.backup_marker import FILE as MARKER_FILE
-from services.caretaker.health.backup_marker import as_checked, has_changed, read_marker
+from services.caretaker.health.backup_marker import (
+    BackupMarker,
+    as_checked,
+    has_changed,
+    read_marker,
+)
 from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError, reach
 from thidua.file_presence import may_exist
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from datetime import datetime
-
-    from services.caretaker.backups.retention import ExpiryTime
-    from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-    from services.caretaker.backups.schedule.backup_state import AnyTask
-    from services.caretaker.health.backup_marker import BackupMarker
+lazy from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 
 log = structlog.get_logger(__name__)
 

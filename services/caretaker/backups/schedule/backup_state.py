@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Final, Literal, get_args
+from datetime import datetime
+from pathlib import Path
+from typing import Annotated, Final, Literal, get_args
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, ValidationError
 
 from services.caretaker.backups.history import LogEnd
 from services.caretaker.backups.schedule.running_time import RunningTime
 from thidua.atomic_files import write_whole
-
-if TYPE_CHECKING:
-    from datetime import datetime
-    from pathlib import Path
 
 COPIES_FILE: Final = "copies.json"
 EVIDENCE_FILE: Final = "evidence.json"

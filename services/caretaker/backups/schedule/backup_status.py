@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable, Container
 from contextlib import suppress
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.caretaker.backups.destination import WrongFolderError, is_confirmed
 from services.caretaker.backups.marker import read_backup_marker
@@ -21,6 +22,7 @@ from services.caretaker.backups.schedule.backup_state import (
     BucketRotation,
     Copies,
     EvidenceGaps,
+    Schedule,
     read_record,
 )
 from services.caretaker.backups.schedule.extra_rules import last_duration, pause_after_backup
@@ -39,14 +41,8 @@ from services.common.installation.suggestions import Installation
 from thidua.clock import format_ms, parse_instant
 from thidua.language import both, concat, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container
-    from datetime import datetime
-
-    from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
-    from services.caretaker.backups.schedule.backup_state import Schedule
-    from services.caretaker.backups.schedule.live_log import LiveContents
+lazy from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
+lazy from services.caretaker.backups.schedule.live_log import LiveContents
 
 LONGEST_ONLY_HERE: Final = timedelta(hours=1)
 """How long an entry may wait for an extra backup that should leave the machine."""

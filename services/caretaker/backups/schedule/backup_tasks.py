@@ -7,10 +7,12 @@ import os
 import shutil
 import sys
 import traceback
+from collections.abc import Iterator
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace
+from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import typer
 from redis.exceptions import RedisError
@@ -22,7 +24,7 @@ from services.caretaker.backups.continuation import check_continuation, describe
 from services.caretaker.backups.destination import SCHEDULE_FILE, check_folder, log_identifier
 from services.caretaker.backups.evidence_copy import CONTENTS, FROM_PREVIOUS, NOT_FOUND, noted_files
 from services.caretaker.backups.history import History
-from services.caretaker.backups.manifest import read_manifest
+from services.caretaker.backups.manifest import Manifest, read_manifest
 from services.caretaker.backups.marker import (
     extra_marker_path,
     read_backup_marker,
@@ -30,7 +32,7 @@ from services.caretaker.backups.marker import (
     record_extra_backup,
     record_verification,
 )
-from services.caretaker.backups.replayed import read_replayed, write_replayed
+from services.caretaker.backups.replayed import Replayed, read_replayed, write_replayed
 from services.caretaker.backups.retention import BackupName, ExpiryTime
 from services.caretaker.backups.rotation import select_expired, select_superseded
 from services.caretaker.backups.schedule.backup_folder import BackupFolder
@@ -66,14 +68,7 @@ from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
 from thidua.tlog.log_keys import LOG_KEYS
 from thidua_server.service.bucket import BucketUnavailableError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
-    from services.caretaker.backups.manifest import Manifest
-    from services.caretaker.backups.replayed import Replayed
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 NICENESS: Final = 15
 """This leaves a backup about a thirtieth of a core that a service wants too."""

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from datetime import datetime, timedelta
+from typing import Final
 
 from services.caretaker.backups.schedule.backup_rules import is_waiting_to_retry
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from services.caretaker.backups.schedule.backup_state import Contents, Schedule, TaskState
-    from services.caretaker.backups.schedule.live_log import LiveContents
+lazy from services.caretaker.backups.schedule.backup_state import Contents, Schedule, TaskState
+lazy from services.caretaker.backups.schedule.live_log import LiveContents
 
 PAUSE_RATIO: Final = 5
 """The ratio of the pause to the CPU time before it, which keeps the extra backups below a fifth of a core."""

@@ -6,7 +6,7 @@ import asyncio
 from contextlib import aclosing, suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from redis.exceptions import RedisError
 
@@ -19,9 +19,7 @@ from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
 from thidua_server.service.whole_log import SealedFolder
-
-if TYPE_CHECKING:
-    from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
+lazy from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 
 ANSWER_SECONDS: Final = 1.5
 """Short, because the status waits for the answer, and must also work while Redis is silent."""

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import secrets
+from collections.abc import Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.caretaker.backups.atomic_folder import set_mode
 from services.caretaker.backups.destination import MOUNT_MARKER, is_confirmed, log_identifier
@@ -15,10 +17,6 @@ from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
 
 READABLE: Final = 0o644
 

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.common.installation.reaching import start_thread
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine
 
 CLEAN_UP_SECONDS: Final = 5.0
 

@@ -6,16 +6,13 @@ It decides when backups expire if the date is in doubt.
 
 from __future__ import annotations
 
-from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable
+from datetime import datetime, timedelta
+from typing import Final
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict
 
 from services.caretaker.backups.retention import BackupName, ExpiryTime
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
 
 LONGEST_GAP: Final = timedelta(days=2)
 """A larger difference between the date's progress and the running time means a long stop or a wrong clock."""

@@ -13,11 +13,12 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import structlog
 
@@ -26,11 +27,7 @@ from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.temporary import temporary_folder
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.caretaker.backups.schedule.backup_folder import BackupFolder
+lazy from services.caretaker.backups.schedule.backup_folder import BackupFolder
 
 log = structlog.get_logger(__name__)
 

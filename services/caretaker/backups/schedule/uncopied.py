@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.caretaker.backups.history import LogEnd
-    from services.caretaker.backups.schedule.backup_state import Copies, Schedule, TaskState
-    from services.caretaker.backups.schedule.live_log import LiveContents
+lazy from services.caretaker.backups.history import LogEnd
+lazy from services.caretaker.backups.schedule.backup_state import Copies, Schedule, TaskState
+lazy from services.caretaker.backups.schedule.live_log import LiveContents
 
 
 class _Copy(NamedTuple):

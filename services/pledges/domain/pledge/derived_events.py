@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date, datetime, timedelta
-from typing import TYPE_CHECKING
 
 from services.pledges.domain.context import pledge_members
 from thidua.clock import local_day, start_of_local_day
@@ -15,9 +14,7 @@ from thidua.deciding.rule_versions import (
     CONTINUED_PLEDGE_REDRAFTED_SINCE,
     UNSIGNED_PLEDGE_NOT_CONTINUED_SINCE,
 )
-
-if TYPE_CHECKING:
-    from services.pledges.domain.state import Cycle
+lazy from services.pledges.domain.state import Cycle
 
 
 def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:

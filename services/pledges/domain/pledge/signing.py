@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.pledges.domain.context import Context, SharedState, check_scoring_open, pledge_members
 from services.pledges.domain.pledge.derived_events import (
@@ -41,9 +41,7 @@ from thidua_server.rules.deadlines import missed_deadline_refusal
 from thidua_server.rules.joining import joining_days, owed_since
 from thidua_server.rules.pledge import is_in_force_by_deadline
 from thidua_server.rules.topic import only_generated
-
-if TYPE_CHECKING:
-    from services.pledges.domain.state import Cycle
+lazy from services.pledges.domain.state import Cycle
 
 
 @dataclass(frozen=True)
@@ -387,7 +385,7 @@ def _available_draft_action(
     )
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         p.PledgeDraftedV3: decide_pledge_drafted,
         p.PledgeSigned: decide_pledge_signed_or_declined,

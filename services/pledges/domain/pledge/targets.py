@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.pledges.domain.context import (
     Context,
@@ -31,9 +31,7 @@ from thidua.deciding.rule_versions import (
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.pledge import target_applies
-
-if TYPE_CHECKING:
-    from services.pledges.domain.state import Cycle
+lazy from services.pledges.domain.state import Cycle
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -184,7 +182,7 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
         yield Offer(revised, subject, frozenset({"value", "reason"}))
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         p.TargetRevisedV2: decide_target_revised,
         p.TargetResultReportedV2: decide_target_result_reported,

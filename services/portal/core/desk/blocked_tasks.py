@@ -7,33 +7,27 @@ offers say who can take that step, so this module repeats no rule.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
+from datetime import datetime
 from itertools import tee
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-from services.portal.core.desk.tasks import publisher_source_uri, task_of_offer
+from services.portal.core.desk.tasks import Task, publisher_source_uri, task_of_offer
 from services.units import queries as units
 from thidua.clock import local_day
+from thidua.contracts import EventData, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
-from thidua.contracts import service_of
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
 from thidua.contracts.declared import BY_WORD
 from thidua.deciding import Refused
-from thidua.deciding.offers import try_candidate
+from thidua.deciding.offers import Offer, try_candidate
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from datetime import datetime
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import EventData
-    from thidua.deciding.offers import Offer
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _STEPS_TO_RULEBOOK: Final = (u.RulebookAdoptedV5, u.RegulationIssuedV4, b.OfficerCarriedOver)
 _STEPS_BY_PHRASE: Final[dict[str, tuple[type[EventData], ...]]] = {

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterable, Mapping
+from datetime import datetime
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import Any, Final, get_args
 
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS, correction_task_label
 from services.portal.core.desk.resubmission import (
@@ -14,7 +16,7 @@ from services.portal.core.field_names import event_field
 from services.portal.core.forms.criterion_sections import criterion_notes
 from services.reporting.engine.name_order import sorted_by_name
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.commendations import Commendation, list_commendations
 from services.reporting.projections.conference.conferences import conferences, list_conferences
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.log.timeline import (
@@ -48,17 +50,11 @@ from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
 from thidua.words.instructions import instruction
 from thidua.words.years import SCHOOL, joint_span
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
-    from datetime import datetime
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.forms import RowNote
-    from services.portal.core.ledger.ledger import Ledger
-    from services.portal.core.rendering.formatting import Formatter
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.commendations import Commendation
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.forms.forms import RowNote
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _PLEDGE_EVENTS: Final = frozenset({p.PledgeSigned.word(), p.PledgeDeclined.word()})
 _DISTINGUISHING_FIELDS: Final = (

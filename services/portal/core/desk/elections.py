@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.queries.conference.standing import list_year_end_conferences
 from services.reporting.queries.voting.ballot_queries import awaited_repeats
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def is_election_ahead(ledger: Ledger, read: ReadSnapshot, cycle: str, office: str) -> bool:

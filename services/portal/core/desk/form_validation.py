@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from datetime import datetime
+from typing import Any, Final, NamedTuple
 
 from pydantic import TypeAdapter, ValidationError
 
 from services.portal.core.field_names import with_fields
 from services.portal.core.forms.field_specs import FieldSpec, field_specs
-from services.portal.core.forms.form_parsing import FieldError, ParsedForm, parse_form
+from services.portal.core.forms.form_parsing import FieldError, FormInput, ParsedForm, parse_form
 from services.portal.core.forms.record_source import (
     SOURCE_FIELDS,
     STATED,
@@ -20,7 +22,7 @@ from services.portal.core.forms.record_source import (
 )
 from services.portal.core.ledger.dry_run import DryRunResult, try_event
 from thidua.client.validation import FormFault, form_faults
-from thidua.contracts import CONTRACTS
+from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts.ballots import BallotOpened
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.units import ProtestResolvedV2, ReportSubmittedV3, UnitRegisteredV2
@@ -28,16 +30,9 @@ from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words.fields import FieldWords
 from thidua.words.years import SCHOOL
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from datetime import datetime
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import EventData
-    from thidua.deciding import Refused
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.deciding import Refused
 
 _ROW_IDENTIFYING_FACTS: Final = ("criterion", "target", "title", "unit")
 """The refusal facts that identify the table row containing the error."""

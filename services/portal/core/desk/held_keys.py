@@ -7,12 +7,11 @@ The browser names its unlocked keys in a cookie. That proves nothing and grants 
 from __future__ import annotations
 
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import Request
 
-if TYPE_CHECKING:
-    from thidua.deciding.registry import Registry
+lazy from thidua.deciding.registry import Registry
 
 HELD_KEYS_COOKIE: Final = "thidua_keys"
 _HELD: Final[ContextVar[str]] = ContextVar("held_keys", default="")

@@ -7,11 +7,12 @@ that sample, but not with its placeholders.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Collection, Mapping
+from typing import Any, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.form_validation import input_field_specs
-from services.portal.core.forms.form_parsing import to_form_input
+from services.portal.core.forms.form_parsing import FormInput, to_form_input
 from services.portal.core.forms.record_source import (
     SOURCE_FIELDS,
     first_attachment,
@@ -28,14 +29,9 @@ from thidua.contracts.subject import parse_subject
 from thidua.contracts.topics.inspections import InspectionRecorded
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.forms.field_specs import FieldSpec
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _PAPERS: Final = [{"kind": kind, "name": name.vi} for kind, name in PAPERS.items()]
 _OTHER_DOCUMENT: Final = _PAPERS[-1]

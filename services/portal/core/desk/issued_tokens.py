@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Collection, Iterator
+from datetime import date
+from typing import Final, NamedTuple
 
 from services.reporting.projections.log.timeline import signers_of_recorded_entries
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-    from datetime import date
-
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.deciding.read_tokens import ReadToken
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.deciding.read_tokens import ReadToken
 
 _TYPES: Final = wire_names(u.ReadTokenIssued, u.KeyRotated)
 

@@ -7,11 +7,16 @@ Such a task has the name of the ordinary task followed by the code of the unit a
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
-from datetime import date, timedelta
-from typing import TYPE_CHECKING
+from datetime import date, datetime, timedelta
 
-from services.portal.core.desk.tasks import available_tasks, cached_task_scope, sort_by_urgency
+from services.portal.core.desk.tasks import (
+    Task,
+    available_tasks,
+    cached_task_scope,
+    sort_by_urgency,
+)
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import service_of, upcast
 from thidua.contracts.recording import RecordingGranted
@@ -21,13 +26,7 @@ from thidua.deciding.duties import subjects_of
 from thidua.deciding.recording_state import affected_submission_keys, signer_code
 from thidua.deciding.registry import active_members, cycle_date_range
 from thidua_server.rules.recording import is_recordable
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.ledger.ledger import Ledger
 
 
 def can_record_on_behalf(ledger: Ledger) -> bool:

@@ -3,39 +3,39 @@
 from __future__ import annotations
 
 from base64 import b64encode
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from urllib.parse import parse_qsl
+
+lazy from fastapi import Request
+lazy from fastapi.responses import HTMLResponse
 
 from services.portal.core.desk.display_names import DisplayNames
 from services.portal.core.desk.held_keys import held_authority_kid
 from services.portal.core.desk.represented_tasks import tasks_for_same_unit
 from services.portal.core.desk.task_cells import find_cell, task_path
-from services.portal.core.desk.tasks import available_tasks, cached_task_scope, publisher_source_uri
-from services.portal.core.forms.form_parsing import FieldError, parse_local_datetime
+from services.portal.core.desk.tasks import (
+    Task,
+    available_tasks,
+    cached_task_scope,
+    publisher_source_uri,
+)
+from services.portal.core.forms.form_parsing import FieldError, FormInput, parse_local_datetime
 from services.portal.core.forms.personal_data import PERSONAL_DATA_PATTERN
 from services.portal.core.rendering.errors import FormTooLargeError, require_found
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.request_size import announced_size
 from thidua.clock import WallClock, format_instant
 from thidua.excel.cells import CellFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from fastapi import Request
-    from fastapi.responses import HTMLResponse
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 ROOT: Final = "/ban-lam-viec"
 _LOADER_SCRIPT: Final = Path(__file__).parent / "templates" / "loading.js"

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.reporting.queries.reports.report_queries import find_report
 from services.reporting.queries.scoring.score_queries import find_self_score_sheet
 from services.reporting.queries.voting.ballot_queries import ballot_details, find_recorded_hands
 from thidua.contracts.ballots import HandsRecorded
 from thidua.contracts.units import ReportSubmittedV3, ScoreSheetSubmittedV3
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 RESUBMISSION_TITLES: Final = {
     ScoreSheetSubmittedV3.word(): ("chấm lại điểm đã tự chấm", "submit another self-score"),

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
+from pathlib import Path
 
 from fastapi import APIRouter, Response
 
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.rendering.errors import require_found
 from thidua_server.browser import FILES, MEDIA_TYPE, read_script, script
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
 
 
 def script_routes(folders: Iterable[Path]) -> APIRouter:

@@ -2,27 +2,27 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable
+from typing import NamedTuple
 
-from services.portal.core.forms.event_fields import cited_files, describe_event, document_kind
+from services.portal.core.forms.event_fields import (
+    CitedFile,
+    EventField,
+    cited_files,
+    describe_event,
+    document_kind,
+)
 from services.reporting.engine.name_order import name_key
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.log.timeline import TimelineEntry, timeline_entries_at_positions
 from services.reporting.queries.reports.report_queries import (
     reports_of_all_periods,
 )
-from thidua.contracts import CONTRACTS
+from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.forms.event_fields import CitedFile, EventField
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.formatting import Formatter
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
-    from thidua.contracts import EventData
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class Submission(NamedTuple):

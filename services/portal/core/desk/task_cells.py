@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Mapping
+from typing import Any, Final, NamedTuple
 from urllib.parse import quote
 
 from services.ballots.queries import YearEndState
@@ -14,14 +15,10 @@ from thidua.contracts import units as u
 from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
 from thidua.deciding.steps import step_key
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import EventData
-    from thidua.deciding.offers import Offer
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.offers import Offer
 
 TASK_PARAMETER, UNIT_PARAMETER = "viec", "don-vi"
 """The query parameters that narrow a tab to one task of the signer, or to one unit's columns."""

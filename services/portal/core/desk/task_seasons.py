@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.desk.elections import is_election_ahead
-from services.reporting.queries.seasons import conference_season, read_seasons
+from services.reporting.queries.seasons import Seasons, conference_season, read_seasons
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
@@ -15,12 +15,9 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
 from thidua_server.rules.meetings import is_put_to_meeting
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.queries.seasons import Seasons
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import Ledger
 
 CONFERENCE_OPENINGS: Final = (b.ConferenceConvened, b.ConferenceOpened)
 _YEAR_END: Final = (

@@ -3,29 +3,24 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from datetime import date, datetime
 from functools import partial
 from math import inf
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.ballots import queries as ballots
 from services.portal.core.ledger.base_salary import with_new_salary_required
 from services.units import queries as units
 from thidua.clock import local_day
-from thidua.contracts import SERVICES, service_of
+from thidua.contracts import SERVICES, EventData, service_of
 from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.contracts.units import ClusterOrganised, UnitRegisteredV2
 from thidua.deciding import duties
-from thidua.deciding.offers import offers
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Iterator, Mapping
-    from datetime import date, datetime
-
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import EventData
-    from thidua.deciding import Judge, View
-    from thidua.deciding.offers import Offer
+from thidua.deciding.offers import Offer, offers
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.deciding import Judge, View
 
 _SCOPE_BY_NAME: Final[dict[str, str]] = {}
 """The scopes of the tasks listed so far. A task's name is a hash of its subject, so an entry never becomes stale."""

@@ -2,15 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from services.portal.core.forms.forms import RowNote
-from thidua.contracts.rulebook import parents
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from thidua.contracts.rulebook import CriterionV3
+from thidua.contracts.rulebook import CriterionV3, parents
 
 
 def criterion_notes(criteria: Sequence[CriterionV3], group_label: str) -> dict[str, RowNote]:

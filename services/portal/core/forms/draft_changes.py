@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.portal.core.forms.form_parsing import file_names, parse_form, to_form_input
-from services.portal.core.forms.forms import iter_field_labels
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.forms.forms import Field
+from services.portal.core.forms.form_parsing import FormInput, file_names, parse_form, to_form_input
+from services.portal.core.forms.forms import Field, iter_field_labels
+lazy from services.portal.core.forms.field_specs import FieldSpec
 
 PREVIOUS_INPUT_FIELD: Final = "truoc"
 """The form field that carries the previous input, as pairs of field name and text."""

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import COMMITMENTS
@@ -18,12 +19,8 @@ from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import field_words
 from thidua.words.years import joint_span
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
-    from services.portal.core.rendering.formatting import Formatter
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _NUMBER: Final = re.compile(r"-?(0|[1-9]\d*)(\.\d+)?")
 _HASH: Final = re.compile(r"[0-9a-f]{64}")

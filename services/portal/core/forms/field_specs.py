@@ -8,7 +8,6 @@ from datetime import date, datetime
 from decimal import Decimal
 from functools import cache
 from typing import (
-    TYPE_CHECKING,
     Annotated,
     Any,
     Final,
@@ -20,16 +19,13 @@ from typing import (
 )
 
 from pydantic import AwareDatetime
+lazy from pydantic.fields import FieldInfo
 
 from services.reporting.projections.registry.year_kinds import YEAR_FIELDS
 from thidua.contracts import base
 from thidua.contracts.envelope import EventHash
 from thidua.words.fields import FieldWords, field_words
-
-if TYPE_CHECKING:
-    from pydantic.fields import FieldInfo
-
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 Kind = Literal[
     "line", "text", "whole", "number", "day", "moment", "yes", "choice",

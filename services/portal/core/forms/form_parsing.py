@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
 from itertools import count
-from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
+from typing import Annotated, Any, Final, NamedTuple
 
 from pydantic import Field, TypeAdapter, ValidationError
 
@@ -18,11 +18,7 @@ from thidua.contracts import base
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
 from thidua.excel.faults import Fault, SheetCode
 from thidua.text import display_date, display_number
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from services.portal.core.forms.field_specs import FieldSpec
+lazy from services.portal.core.forms.field_specs import FieldSpec
 
 FormInput = Mapping[str, tuple[str, ...]]
 """Form input by field name, which is the field's path in the event, such as ``marks/3/points``."""

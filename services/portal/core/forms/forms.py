@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import groupby
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.forms.form_parsing import (
+    FormInput,
     files_awaiting_upload,
     row_has_input,
     row_keys,
     unused_codes,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.forms.field_specs import FieldSpec
 
 SPARE_ROWS: Final = 3
 """The number of blank rows added to a table, so that the form works without JavaScript."""

@@ -7,15 +7,11 @@ A match only warns the signer: a street may be named after a person, and an offi
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterable, Iterator
+from typing import Final, NamedTuple
 
-from services.portal.core.forms.forms import iter_field_labels
+from services.portal.core.forms.forms import Field, iter_field_labels
 from services.portal.core.forms.personal_names import PERSONAL_NAME_PATTERN
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.portal.core.forms.forms import Field
 
 _NUMBER_PATTERNS: Final = (
     r"(?:^|[^\d.,])(?:0|\+84[\s.]?)\d(?:[\s.-]?\d){8,9}(?!\d)",

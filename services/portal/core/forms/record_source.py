@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Mapping
+from typing import Any, Final
 
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import FieldSpec
@@ -10,11 +11,7 @@ from services.portal.core.forms.form_parsing import FieldError
 from thidua.refusals import Code
 from thidua.words.fields import FieldWords
 from thidua_server.rules.recording import is_file_hash
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.deciding import Refused
+lazy from thidua.deciding import Refused
 
 STATED: Final = FieldSpec(
     "stated",

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Mapping
+from typing import Any, Final
 
 from services.portal.core.field_names import dumped_field
 from thidua.contracts.base import Share
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 INVALID_SHARE: Final = (
     "Cần một tỷ lệ, ví dụ từ 2/3, trên 1/2 hoặc từ 90 %.",

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from thidua.contracts import SERVICES
 from thidua.contracts.units import JudgeActivatedV2
 from thidua.deciding.judge_versions import NEWEST
-
-if TYPE_CHECKING:
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.ledger.ledger import Ledger
 
 
 def pending_activations(ledger: Ledger) -> list[JudgeActivatedV2]:

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from datetime import timedelta
-from typing import TYPE_CHECKING, NamedTuple
+from datetime import date, timedelta
+from typing import NamedTuple
 
 from thidua.contracts.units import BaseSalarySet
 from thidua.text import display_date, display_number
 from thidua.words.codes import Word
 from thidua_server.law import in_force as law
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from datetime import date
-
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.deciding.offers import Offer
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.deciding.offers import Offer
 
 
 class UnrecordedSalary(NamedTuple):

@@ -8,23 +8,17 @@ from __future__ import annotations
 
 import hashlib
 from collections import deque
+from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date
-from typing import TYPE_CHECKING, Final
+from datetime import date, datetime
+from typing import Final
 
-from thidua.contracts import Event, service_of, upcast
-from thidua.deciding import Refused
+from thidua.contracts import Event, EventData, service_of, upcast
+from thidua.deciding import DerivedEvent, Refused
 from thidua.deciding.log_index import service_source
 from thidua.deciding.state import touched
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from datetime import datetime
-
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import EventData
-    from thidua.deciding import DerivedEvent
+lazy from services.portal.core.ledger.ledger import Ledger
 
 MAX_DERIVED_EVENTS: Final = 2000
 """The limit on derived events per dry run. No real cycle reaches it, so exceeding it indicates a loop in a judge."""

@@ -8,24 +8,19 @@ cycle's entries. The entries themselves are read from the archive.
 from __future__ import annotations
 
 import threading
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import Folded, touched
 from thidua.log.entry import read_entry
-from thidua.tlog.tiles import WIDTH
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from services.reporting.engine.withholding import TextMask
-    from services.reporting.queries.log.subject_index import SubjectIndex
-    from thidua.contracts import Event
-    from thidua.deciding import Judge
-    from thidua.tlog.tiles import TileFolder
+from thidua.tlog.tiles import WIDTH, TileFolder
+lazy from services.reporting.engine.withholding import TextMask
+lazy from services.reporting.queries.log.subject_index import SubjectIndex
+lazy from thidua.contracts import Event
+lazy from thidua.deciding import Judge
 
 
 class LazyCycleStateLoader:

@@ -7,12 +7,14 @@ It is rebuilt from the log archive, without access to Redis or to any key.
 from __future__ import annotations
 
 import threading
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from functools import lru_cache, partial
-from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
+from typing import Any, Final, Protocol, TypeVar
 
 import structlog
+lazy from sqlalchemy import Engine
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
@@ -26,29 +28,21 @@ from services.reporting.queries.log.subject_index import subject_index
 from services.units import queries as units
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
-from thidua.contracts import service_of
+from thidua.contracts import Event, EventData, service_of
 from thidua.contracts.envelope import outline
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.officers import ActingOfficers, officers_on
-from thidua.deciding.registry import Frame, active_members, members_in_cycle_year
+from thidua.deciding.registry import Frame, Registry, active_members, members_in_cycle_year
 from thidua.deciding.state import Folded
 from thidua.log.entry import read_entry
 from thidua.signing import payload_of
 from thidua_server.rules.opaque_state import OpaqueState
 from thidua_server.rules.seats import Seat
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from sqlalchemy import Engine
-
-    from services.archive.store import SealedLog
-    from thidua.contracts import Event, EventData
-    from thidua.contracts.units import CrossCheckPlanned
-    from thidua.deciding import Judge
-    from thidua.deciding.registry import Registry
-    from thidua.deciding.steps import Steps
-    from thidua.tlog.tiles import TileFolder
+lazy from services.archive.store import SealedLog
+lazy from thidua.contracts.units import CrossCheckPlanned
+lazy from thidua.deciding import Judge
+lazy from thidua.deciding.steps import Steps
+lazy from thidua.tlog.tiles import TileFolder
 
 log = structlog.get_logger(__name__)
 

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from services.reporting.settings import ArchiveReaderSettings
+lazy from services.reporting.settings import ArchiveReaderSettings
 
 LOGO_URL: Final = "/static/logo"
 _DEFAULT_LOGO: Final = Path(__file__).parent / "static" / "emblem.svg"

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from pydantic import BaseModel
 
 from thidua.words.codes import WORDS, Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _STEMS: Final = {
     "muc-thuong": Word("mức thưởng", "bonus item"),

@@ -4,18 +4,15 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Sequence
 from decimal import Decimal
-from typing import TYPE_CHECKING, NamedTuple, Protocol
+from typing import NamedTuple, Protocol
 
 from fastapi.responses import HTMLResponse
 
 from services.portal.core.rendering.formatting import NOTHING
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.core.rendering.fragments import Fragment
-    from services.reporting.queries.spreadsheets import Cell
+lazy from services.portal.core.rendering.fragments import Fragment
+lazy from services.reporting.queries.spreadsheets import Cell
 
 
 class FileTable(NamedTuple):

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from urllib.parse import urlencode
 
 from services.portal.core.rendering.fragments import (
     LINE_BREAK,
+    Fragment,
+    Part,
     element,
     file_only,
     join,
@@ -16,15 +19,10 @@ from services.portal.core.rendering.fragments import (
     with_remark,
 )
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from services.portal.core.rendering.formatting import Formatter
-    from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.projections.recording.records import Record
-    from services.reporting.queries.awards.award_queries import Award
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.reporting.projections.recording.records import Record
+lazy from services.reporting.queries.awards.award_queries import Award
 
 _MAX_SHORT_TEXT: Final = 160
 _MAX_FILE_NAME: Final = 150

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection
 from difflib import get_close_matches
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import structlog
-from fastapi import Request
+from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse, Response
 from sqlalchemy.exc import SQLAlchemyError
 from starlette.exceptions import HTTPException
+lazy from starlette.types import ASGIApp, Receive, Scope, Send
 
 from services.archive.pending_takedowns import TakedownsPendingError
 from services.portal.core.history_cache import InvalidAsOfError, StillRebuildingError
@@ -19,12 +21,6 @@ from thidua.errors import RejectError, RetryError, ThiduaError
 from thidua.refusals import Code, problem
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua_server.service.store_faults import StoreRefusedError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from fastapi import FastAPI
-    from starlette.types import ASGIApp, Receive, Scope, Send
 
 log = structlog.get_logger(__name__)
 

@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from copy import copy
-from datetime import date, time
+from datetime import date, datetime, time
 from decimal import Decimal, InvalidOperation
 from functools import cached_property
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from urllib.parse import quote, urlencode
+
+lazy from pydantic import BaseModel
 
 from services.portal.core.rendering.code_names import generic_name, names_in
 from services.portal.core.rendering.fragments import (
+    Fragment,
+    Part,
     element,
     figure,
     file_only,
@@ -42,8 +47,8 @@ from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.queries.registry.unit_queries import get_name_lookup
 from services.reporting.queries.scoring.tie_figures import read_tie_figures
-from services.reporting.queries.scoring.total_parts import name_part
-from services.reporting.queries.voting.ballot_queries import ballot_names
+from services.reporting.queries.scoring.total_parts import TotalPart, name_part
+from services.reporting.queries.voting.ballot_queries import Ballot, ballot_names
 from services.reporting.queries.voting.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
@@ -60,22 +65,12 @@ from thidua.words.events import event_name
 from thidua.words.plurals import noun_for
 from thidua.words.terms import CLUSTER
 from thidua.words.years import YearKind, joint_name, joint_span
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from datetime import datetime
-
-    from pydantic import BaseModel
-
-    from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.engine.outdated_marks import OutdatedResult
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-    from services.reporting.queries.awards.award_queries import Award
-    from services.reporting.queries.progress import Board, Cell, PendingStep
-    from services.reporting.queries.scoring.total_parts import TotalPart
-    from services.reporting.queries.voting.ballot_queries import Ballot
-    from thidua.contracts.rulebook import ScoringTableV4
+lazy from services.reporting.engine.outdated_marks import OutdatedResult
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
+lazy from services.reporting.queries.awards.award_queries import Award
+lazy from services.reporting.queries.progress import Board, Cell, PendingStep
+lazy from thidua.contracts.rulebook import ScoringTableV4
 
 NOTHING: Final = "–"
 _INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")

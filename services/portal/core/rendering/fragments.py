@@ -6,15 +6,12 @@ A table's cells are made of these, so its download never has to read the HTML.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import Final, TypeAlias
 
 from markupsafe import Markup, escape
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 Value: TypeAlias = int | Decimal | date
 Part: TypeAlias = "str | int | Sequence[Part] | None"

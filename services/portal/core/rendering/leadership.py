@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.queries.officers.seat_sentences import vacancies
 from services.reporting.queries.officers.seats import read_seats
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def leadership_context(read: ReadSnapshot, cycle: str) -> dict[str, Any]:

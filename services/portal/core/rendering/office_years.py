@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable
+from typing import Final
 
 from services.reporting.projections.registry.imported_awards import imported_awards
 from services.reporting.projections.registry.year_kinds import imported_award_year, staff_year
 from thidua.refusals.fact_steps import Phrase
 from thidua.words.years import joint_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _PATTERNS: Final = {
     phrase: re.compile(phrase(r"(\S+)", "([0-9]{4})"))

@@ -6,17 +6,13 @@ A template declares one with ``ui.data_table``, and builds its cells from ``s`` 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, Literal
+from collections.abc import Mapping, Sequence
+from typing import Any, Final, Literal
 
 from services.portal.core.rendering.column_groups import MAX_PHONE_COLUMNS, column_groups
 from services.portal.core.rendering.downloads import FileTable, file_text, file_value
-from services.portal.core.rendering.fragments import element, join, split_remarks
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.queries.spreadsheets import Cell
+from services.portal.core.rendering.fragments import Fragment, Part, element, join, split_remarks
+lazy from services.reporting.queries.spreadsheets import Cell
 
 Kind = Literal["text", "number", "date"]
 _CSS_CLASSES: Final = {"text": "", "number": "n", "date": "day"}

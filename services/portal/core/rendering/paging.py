@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 from fastapi import Query
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
 
 PageNumber = Annotated[int, Query(alias="trang", ge=1)]
 

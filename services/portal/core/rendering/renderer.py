@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from pathlib import Path
+from typing import Any, Final
 
 from fastapi.responses import HTMLResponse
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
@@ -33,13 +34,9 @@ from thidua.clock import format_instant
 from thidua.contracts.declared import BY_WORD
 from thidua.contracts.subject import parse_subject
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.archive.store import SealedLog
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.tlog.notes import Checkpoint
+lazy from services.archive.store import SealedLog
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.tlog.notes import Checkpoint
 
 _LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#]*)')
 

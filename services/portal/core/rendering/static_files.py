@@ -5,16 +5,13 @@ from __future__ import annotations
 import hashlib
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
+lazy import os
 
 from starlette.datastructures import QueryParams
 from starlette.staticfiles import StaticFiles
-
-if TYPE_CHECKING:
-    import os
-
-    from starlette.responses import Response
-    from starlette.types import Scope
+lazy from starlette.responses import Response
+lazy from starlette.types import Scope
 
 STATIC: Final = Path(__file__).parent / "static"
 _VERSION_DIGITS: Final = 12

@@ -8,23 +8,18 @@ addresses that the pages give to ``downloads.continue_at``.
 from __future__ import annotations
 
 import re
-from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Final, TypeAlias
+from collections.abc import AsyncIterator, Awaitable, Callable
+from typing import Final, TypeAlias
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from fastapi import Request, Response
 from fastapi.concurrency import run_in_threadpool
 from fastapi.responses import RedirectResponse, StreamingResponse
 
-from services.portal.core.rendering.downloads import RenderedPage
+from services.portal.core.rendering.downloads import FileTable, RenderedPage
 from services.portal.core.rendering.errors import require_found
 from services.reporting.queries import spreadsheets
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-
-    from services.portal.core.rendering.downloads import FileTable
-    from services.reporting.queries.spreadsheets import Cell
+lazy from services.reporting.queries.spreadsheets import Cell
 
 PageHandler: TypeAlias = Callable[[Request], Awaitable[Response]]
 

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from thidua.contracts.pass_fail import PASSED, is_pass_fail_limit
 from thidua.words.targets import describe_counted_years
-
-if TYPE_CHECKING:
-    from services.reporting.queries.pledge.counted_results import CountedResult
-    from services.reporting.queries.pledge.pledge_queries import PledgeTarget
+lazy from services.reporting.queries.pledge.counted_results import CountedResult
+lazy from services.reporting.queries.pledge.pledge_queries import PledgeTarget
 
 
 class Target(Protocol):

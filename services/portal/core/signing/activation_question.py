@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-from services.portal.core.forms.form_parsing import FieldError
+from services.portal.core.forms.form_parsing import FieldError, FormInput
 from services.portal.core.ledger.activation import pending_activations
 from services.reporting.projections.year.cycles import all_cycles
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.judge_versions import NEWEST
 from thidua.release import development_warning
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from thidua.contracts.units import JudgeActivatedV2
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from thidua.contracts.units import JudgeActivatedV2
 
 ACTIVATION_FIELD: Final = "phien-ban"
 ACTIVATE: Final = "ap-dung"

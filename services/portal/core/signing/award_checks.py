@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
 
 from services.ballots import queries as ballots
-from services.portal.core.signing.findings import Obstacle, Question
+from services.portal.core.signing.findings import Finding, Obstacle, Question
 from services.reporting.queries.rulebook.issuers import find_issuer
 from thidua.contracts import wire_names
 from thidua.contracts.ballots import AwardDecidedV2
 from thidua.deciding.registry import regulation_in_force
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
-    from services.portal.core.signing.findings import Finding
-    from thidua_server.rules.awards import Rejection
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua_server.rules.awards import Rejection
 
 _REMEDIES: Final[Mapping[Rejection, Word]] = {
     "appraisal": Word(

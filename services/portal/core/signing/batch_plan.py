@@ -8,15 +8,17 @@ recorded, so a repeat changes nothing and an interrupted batch continues where i
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.ledger.dry_run import run_event
 from services.reporting.projections.log.corrections import replacements_at_positions
 from services.reporting.projections.log.timeline import find_events_by_id_prefix
 from thidua.clock import format_instant
-from thidua.contracts import in_oldest, service_of
+from thidua.contracts import Event, EventData, in_oldest, service_of
 from thidua.contracts.envelope import FormError, as_event, read_envelope
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused
@@ -25,13 +27,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.signing.base64url import encode_base64url
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from datetime import datetime
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from thidua.contracts import Event, EventData
+lazy from services.portal.core.desk.request_context import DeskRequest
 
 _ID_PREFIX: Final = "b."
 _ID_DIGEST_LENGTH: Final = 22

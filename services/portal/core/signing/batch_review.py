@@ -5,12 +5,15 @@ from __future__ import annotations
 import json
 from base64 import b64encode
 from collections import Counter
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, Final
+
+lazy from fastapi import Response
 
 from services.portal.core.desk.display_names import DisplayNames
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.core.field_names import dumped_event_field
-from services.portal.core.forms.field_specs import field_specs
+from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
 from services.portal.core.signing.refused_review import render_refused_review
 from services.portal.core.signing.review_checks import review_findings
@@ -23,17 +26,9 @@ from thidua.contracts.units import HonourRulesSetV2
 from thidua.deciding.registry import name_on
 from thidua.words.events import event_name
 from thidua.words.years import joint_span
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
-    from fastapi import Response
-
-    from services.portal.core.desk.request_context import DeskPages, DeskRequest
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.signing.batch_plan import EventBatchPlan, PlannedEvent
-    from services.portal.core.signing.findings import Finding
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.signing.batch_plan import EventBatchPlan, PlannedEvent
+lazy from services.portal.core.signing.findings import Finding
 
 _MAX_PERSONAL_DATA_SHOWN: Final = 20
 _UNIT_ATTRIBUTE: Final = "onbehalfof"

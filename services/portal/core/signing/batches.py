@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
+from datetime import datetime
 from itertools import compress
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-from services.portal.core.desk.form_validation import validate_form
-from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.desk.form_validation import UnsignedEvent, validate_form
+from services.portal.core.desk.tasks import Task, available_tasks
 from services.portal.core.ledger.dry_run import try_in_order
 from thidua.clock import local_day
 from thidua.contracts.ballots import AwardDecidedV2, OfficerRecognised
@@ -15,17 +17,10 @@ from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleOpened
 from thidua.deciding.duties import YEARS
 from thidua.deciding.registry import cycle_date_range, members_since
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-    from datetime import datetime
-
-    from services.portal.core.desk.form_validation import UnsignedEvent
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FieldError, FormInput
-    from services.portal.core.ledger.ledger import Ledger
-    from services.portal.core.signing.batch_plan import EventBatchPlan
-    from thidua.deciding import Refused
+lazy from services.portal.core.forms.form_parsing import FieldError, FormInput
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.batch_plan import EventBatchPlan
+lazy from thidua.deciding import Refused
 
 _BATCHABLE_EVENTS: Final = frozenset(
     {AwardDecidedV2.word(), OfficerRecognised.word(), CycleOpened.word()}

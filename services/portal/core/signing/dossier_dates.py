@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Question
@@ -12,12 +13,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import wire_names
 from thidua.text import display_date
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _RECEIPT: Final = Word("ngày nhận hồ sơ", "the dossier's receipt")
 _APPRAISAL: Final = Word("ngày thẩm định", "the appraisal")

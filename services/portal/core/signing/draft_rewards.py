@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import date
-from typing import TYPE_CHECKING
 
 from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.papers.layout.blocks import DraftingInstruction
@@ -12,11 +12,7 @@ from thidua.clock import local_day
 from thidua.deciding.registry import Registry
 from thidua.text import display_date
 from thidua_server.rules.awards import reward_on, title_for_recipient
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def reward_due(data: DocumentData, code: str, who: str = "unit") -> int | None:

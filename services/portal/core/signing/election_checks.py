@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, get_args
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, get_args
 
 from services.portal.core.desk.elections import is_election_ahead
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.signing.findings import Question
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 
 def check_elections(

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.signing.findings import Question
@@ -12,13 +13,8 @@ from thidua.contracts import wire_names
 from thidua.contracts.ballots import VoteCast, VoteCorrected
 from thidua.contracts.scoring import AdjustmentProtested
 from thidua.contracts.units import ScoreProtestedV3
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
-
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _VOTE_TYPES: Final = frozenset({VoteCast.TYPE, VoteCorrected.TYPE})
 _PROTEST_TYPES: Final = frozenset({*wire_names(ScoreProtestedV3), AdjustmentProtested.TYPE})

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from services.portal.core.signing.findings import Information
 from services.units import queries as units
 from thidua_server.rules.exemption_text import describe_exemption
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
-    from services.portal.core.rendering.formatting import Formatter
-    from thidua_server.rules.points import Exemption
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from thidua_server.rules.points import Exemption
 
 
 def exemption_sentence(formatter: Formatter, exemption: Exemption) -> str:

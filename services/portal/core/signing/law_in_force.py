@@ -2,23 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.portal.core.desk.form_validation import build_event
 from services.portal.core.field_names import event_field
-from services.portal.core.forms.form_parsing import FieldError
+from services.portal.core.forms.form_parsing import FieldError, FormInput
 from services.portal.core.ledger.base_salary import unrecorded_salary
-from services.portal.core.signing.activation_question import activation_question
+from services.portal.core.signing.activation_question import ActivationQuestion, activation_question
 from thidua.contracts.units import CycleOpened
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.signing.activation_question import ActivationQuestion
-    from services.portal.core.signing.batch_plan import EventBatchPlan
-    from thidua.contracts import EventData
-    from thidua.deciding import Refused
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.signing.batch_plan import EventBatchPlan
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding import Refused
 
 
 def question_of_form(request: DeskRequest, task: Task) -> ActivationQuestion | None:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
+from decimal import Decimal
+from typing import Any
 
 from services.portal.core.desk.form_validation import UnsignedEvent
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.ledger.activation import pending_activations
 from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.rendering.fragments import element, join
@@ -16,14 +19,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts.units import ScoringClosed
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import hypothetical_event
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from datetime import datetime
-    from decimal import Decimal
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.ledger.ledger import Ledger
 
 
 def check_first_closing(

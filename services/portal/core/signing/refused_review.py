@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
-from services.portal.core.desk.request_context import ROOT
+lazy from fastapi import Response
 
-if TYPE_CHECKING:
-    from fastapi import Response
-
-    from services.portal.core.desk.request_context import DeskPages, DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.signing.findings import Findings
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.signing.findings import Findings
 
 
 def render_refused_review(

@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
 
 from services.portal.core.signing.findings import Finding, Information, Question
 from services.reporting.queries.reports.report_queries import has_content, submitted_reports
 from services.units.queries import reporting
 from thidua.clock import local_day
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
-
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _REPORT_TYPES: Final = frozenset({u.ReportSubmittedV3.TYPE, u.PeriodReportedV2.TYPE})
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Any, Final, TypeAlias
 
 from services.portal.core.signing.award_checks import check_awards
 from services.portal.core.signing.class_checks import check_classes
@@ -21,12 +22,8 @@ from services.portal.core.signing.timing_checks import (
     check_first_years,
     check_year_of_reports,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 Check: TypeAlias = "Callable[[DeskRequest, Ledger, Sequence[Mapping[str, Any]]], Iterable[Finding]]"
 """A function of the request, the state after the events, and the events' envelopes."""

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
 
 from services.portal.core.signing.findings import Question
 from thidua.contracts import wire_names
 from thidua.contracts.units import RegulationIssuedV4
 from thidua.deciding.registry import Frame, regulation_in_force
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _REGULATION_TYPES: Final = frozenset(wire_names(RegulationIssuedV4))
 

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
 
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Question
 from thidua.contracts import wire_names
 from thidua.contracts.ballots import AwardDecidedV2, AwardDowngraded
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _TITLE_FIELDS: Final = dict.fromkeys(wire_names(AwardDecidedV2), "award") | {
     AwardDowngraded.TYPE: "to"

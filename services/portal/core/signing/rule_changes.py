@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.portal.core.desk.display_names import DisplayNames
 from services.portal.core.forms.draft_changes import FieldChange
-from services.portal.core.forms.field_specs import field_specs
+from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.units import queries as units
-from thidua.contracts import CONTRACTS
+from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts import units as u
 from thidua.deciding.registry import regulation_in_force
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import EventData
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _YEARLY_FIELDS: Final = frozenset({"version", "adopted_on", "basis", "year", "deadlines"})
 """The fields that differ every year."""

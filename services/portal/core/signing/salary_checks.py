@@ -2,26 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.desk.tasks import task_name
 from services.portal.core.field_names import dumped_event_field
-from services.portal.core.ledger.base_salary import unrecorded_salary
+from services.portal.core.ledger.base_salary import UnrecordedSalary, unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Information
 from services.reporting.queries.awards.award_queries import rewards_in_force
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import BaseSalarySet
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.base_salary import UnrecordedSalary
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.deciding.registry import Registry
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.deciding.registry import Registry
 
 
 def check_salaries(

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Final
 
 from services.portal.core.signing.findings import Question
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.rendering.formatting import Formatter
+lazy from services.portal.core.forms.field_specs import FieldSpec
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.rendering.formatting import Formatter
 
 _QUOTED_KINDS: Final = frozenset({"day", "moment", "whole", "number", "line"})
 """The kinds of field whose input is short, and is no code."""

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.task_seasons import (
     CONFERENCE_OPENINGS,
+    EarlyNotice,
     early_conference_notice,
     early_year_end_notice,
 )
@@ -15,14 +17,8 @@ from thidua.clock import format_instant, local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.task_seasons import EarlyNotice
-    from services.portal.core.ledger.ledger import Ledger
-
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _OPENING_TYPES: Final = frozenset(kind.TYPE for kind in CONFERENCE_OPENINGS)
 

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from thidua.excel.cells import day_of
 from thidua.text import display_date
 from thidua_server.rules.joining import fell_due_before, joining_days
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
-    from thidua.contracts.rulebook import DeadlineName
+lazy from services.portal.core.workspace.cells import Cell
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from thidua.contracts.rulebook import DeadlineName
 
 
 def with_deadline(year: YearEditor, cell: Cell, unit: str, name: DeadlineName) -> Cell:

@@ -4,28 +4,24 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import time
 from decimal import Decimal
 from itertools import compress
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
+from typing import Any, Final, Literal, NamedTuple
 
 from pydantic import ValidationError
 
 from services.portal.core.forms.thresholds import INVALID_SHARE, parse_proportion
 from services.portal.core.rendering.column_groups import MAX_PHONE_COLUMNS, column_groups
-from thidua.contracts.base import EvidenceV3
+from thidua.contracts.base import Deadline, EvidenceV3
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
 from thidua.text import display_date
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts import EventData
-    from thidua.contracts.base import Deadline
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.contracts import EventData
 
 Kind = Literal[
     "line", "text", "number", "whole", "day", "time", "share", "yes", "choice", "file", "data"

@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Sequence
+from datetime import date
+from typing import NamedTuple
 
-from services.portal.core.workspace.cells import format_value
+from services.portal.core.workspace.cells import Cell, format_value
 from thidua.contracts.declared import BY_WORD
 from thidua.deciding.offers import hypothetical_event
 from thidua.deciding.steps import PassedStep, passed_step, step_key, steps_out_of_order
 from thidua.words.events import event_name
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from datetime import date
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.facts import Fact
-    from thidua.contracts import EventData
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.facts import Fact
+lazy from thidua.contracts import EventData
 
 
 class WaitingDate(NamedTuple):

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import date
 from decimal import Decimal
 from functools import cached_property
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, Final, TypeVar, get_args
+from typing import Any, Final, TypeVar, get_args
 
 from pydantic import BaseModel, ValidationError
 from pydantic_core import to_json
 
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.workspace.cells import (
     EXPECTED,
     NO_OPTIONS,
@@ -22,8 +24,8 @@ from services.portal.core.workspace.cells import (
     format_value,
     parse_value,
 )
-from services.portal.core.workspace.draft import Change
-from services.portal.core.workspace.recorded import RecordedYear
+from services.portal.core.workspace.draft import Change, Draft
+from services.portal.core.workspace.recorded import RecordedItem, RecordedYear
 from services.reporting.queries.pledge.pledge_queries import last_pledge_year
 from thidua.client.validation import faults_in
 from thidua.clock import local_day
@@ -32,27 +34,20 @@ from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.recording_state import signer_code
 from thidua.deciding.registry import (
+    Frame,
+    Registry,
     cycle_date_range,
     members_since,
     regulation_in_force,
 )
 from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-    from datetime import date
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.portal.core.rendering.formatting import Formatter
-    from services.portal.core.rendering.targets import TargetWording
-    from services.portal.core.workspace.draft import Draft
-    from services.portal.core.workspace.facts import Fact, Fault
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts import EventData
-    from thidua.contracts.rulebook import TitleV2
-    from thidua.contracts.units import RegulationIssuedV4
-    from thidua.deciding.registry import Frame, Registry
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.portal.core.rendering.targets import TargetWording
+lazy from services.portal.core.workspace.facts import Fact, Fault
+lazy from thidua.contracts import EventData
+lazy from thidua.contracts.rulebook import TitleV2
+lazy from thidua.contracts.units import RegulationIssuedV4
 
 SIGNING_STARTED_KEY: Final = "ky/dang-ky"
 """The key that marks a draft whose signing has begun."""

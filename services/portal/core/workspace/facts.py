@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable, Mapping, Sequence
+from datetime import date
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from thidua.contracts.remedies import REMEDIES, Remedy
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Mapping, Sequence
-    from datetime import date
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts import EventData
-    from thidua.refusals import Code
-    from thidua.words.codes import Word
+lazy from services.portal.core.workspace.cells import Cell
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.contracts import EventData
+lazy from thidua.refusals import Code
+lazy from thidua.words.codes import Word
 
 
 class AskedInReview(Enum):

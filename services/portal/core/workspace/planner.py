@@ -7,7 +7,8 @@ signer has the right, and takes every date and document from the user or from th
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
 
 from pydantic import ValidationError
 from pydantic_core import to_json
@@ -15,15 +16,20 @@ from pydantic_core import to_json
 from services.portal.core.field_names import check_field_names, event_field
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.findings import Finding, Information, Question
-from services.portal.core.workspace.cells import YES, format_value
+from services.portal.core.workspace.cells import YES, Cell, Kind, format_value
 from services.portal.core.workspace.date_order import WaitingDate, find_waiting_date
 from services.portal.core.workspace.draft import Change, Draft
-from services.portal.core.workspace.editor import AUTHORITY, OFFICER, SIGNING_STARTED_KEY
+from services.portal.core.workspace.editor import (
+    AUTHORITY,
+    OFFICER,
+    SIGNING_STARTED_KEY,
+    YearEditor,
+)
 from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
-from thidua.contracts import Scope, service_of
+from thidua.contracts import EventData, Scope, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts.base import EvidenceV3
+from thidua.contracts.base import Evidence, EvidenceV3
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_type
 from thidua.contracts.withdrawal import Withdrawal
@@ -33,16 +39,8 @@ from thidua.deciding.steps import step_key
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.upheld import withdrawal_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.core.workspace.cells import Cell, Kind
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts import EventData
-    from thidua.contracts.base import Evidence
-    from thidua.deciding import Refused
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.deciding import Refused
 
 REASON, SOURCE, SOURCE_FILE, ORIGINAL = "ky/ly-do", "ky/nguon", "ky/tep", "ky/ban-goc"
 """The keys of the review's questions."""

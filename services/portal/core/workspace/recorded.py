@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
+from datetime import date
 from functools import cached_property
-from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
+from typing import Generic, NamedTuple, TypeVar
 
 from services.portal.core.field_names import check_field_names
 from services.reporting.projections.log.entries import timeline
-from thidua.contracts import wire_names
+from thidua.contracts import Event, EventData, wire_names
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.steps import Step, step_key
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import Event, EventData
-
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 E = TypeVar("E", bound="EventData")
 E_co = TypeVar("E_co", bound="EventData", covariant=True)

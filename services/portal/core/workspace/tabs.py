@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.portal.core.signing.findings import Finding
 from services.portal.core.workspace.assumed_dates import require_late_dates
-from services.portal.core.workspace.cells import Heading, Row, Table
+from services.portal.core.workspace.cells import Cell, Heading, Row, Table
 from services.portal.core.workspace.date_order import check_dates
 from services.portal.core.workspace.planner import Planner
 from thidua.contracts import service_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.facts import Fact, Fault
-    from thidua.words.terms import Terms
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.facts import Fact, Fault
+lazy from thidua.words.terms import Terms
 
 
 class Link(NamedTuple):

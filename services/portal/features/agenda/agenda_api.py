@@ -4,34 +4,29 @@ from __future__ import annotations
 
 import re
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Annotated, Final, Literal
+from typing import Annotated, Final, Literal
 
 from fastapi import APIRouter, Query, Request, Response
 from pydantic import BaseModel, Field
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.desk.display_names import task_title
-from services.portal.core.desk.request_context import ROOT, DeskPages
-from services.portal.core.desk.tasks import sort_by_urgency
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
+from services.portal.core.desk.tasks import Task, sort_by_urgency
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import NotFoundError
 from services.portal.features.agenda.calendar_file import MEDIA_TYPE, write_calendar
 from services.portal.features.agenda.unit_calendar import calendar_entries
-from services.portal.features.evidence.missing_files import missing_files
+from services.portal.features.evidence.missing_files import MissingFile, missing_files
 from services.portal.features.home.cycle_view import (
     current_cycle_views,
     registries_and_cycles_of_unit,
 )
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import EvidenceStoredV2
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.routing import Site
-    from services.portal.features.evidence.missing_files import MissingFile
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.deciding.offers import Offer
+lazy from services.portal.core.routing import Site
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.deciding.offers import Offer
 
 Language = Annotated[Literal["vi", "en"], Query(alias="lang")]
 _CODE: Final = re.compile(r"\S+")

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from uuid import NAMESPACE_URL, uuid5
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 MEDIA_TYPE: Final = "text/calendar; charset=utf-8"
 _REFRESH_INTERVAL: Final = timedelta(hours=6)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from datetime import date
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from datetime import date, datetime
+from typing import Final
 
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.features.agenda.calendar_file import CalendarEntry
 from services.portal.features.home.cycle_view import CycleView, registries_and_cycles_of_unit
 from services.portal.papers.layout.dates import to_day
@@ -18,12 +19,6 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import YEARS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
-    from services.portal.core.desk.request_context import DeskRequest
 
 _EVENTS_WITH_OWN_ENTRY: Final = frozenset(
     {

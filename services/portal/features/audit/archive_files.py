@@ -6,21 +6,19 @@ import asyncio
 import re
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from starlette.datastructures import QueryParams
 from starlette.exceptions import HTTPException
 from starlette.responses import Response, StreamingResponse
 from starlette.staticfiles import StaticFiles
+lazy from starlette.types import Scope
 
 from services.archive.snapshot import ArchiveSnapshot
 from thidua.tlog.addresses import read_address
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import PACK
 from thidua.tlog.tiles import TILES
-
-if TYPE_CHECKING:
-    from starlette.types import Scope
 
 ZIP_NAME: Final = "kho-luu.zip"
 _LISTING: Final = "."

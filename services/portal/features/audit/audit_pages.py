@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Query, Request
 from fastapi.responses import HTMLResponse
@@ -33,10 +33,8 @@ from services.reporting.projections.log.timeline import (
 from services.reporting.projections.takedowns import read_entry_takedowns
 from services.reporting.projector.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from thidua.contracts import service_of
-
-if TYPE_CHECKING:
-    from services.archive.event_source import EventSource
-    from services.portal.core.routing import Site
+lazy from services.archive.event_source import EventSource
+lazy from services.portal.core.routing import Site
 
 LONG_LOG: Final = 1_000
 """The log size above which fingerprints are computed only on request; they take about 60 ms per 1,000 entries."""

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.sealed_entries import read_archived_entry_bytes
 from services.reporting.projections.log.timeline import (
+    TimelineEntry,
     find_timeline_entry,
     timeline_entries_at_positions,
 )
@@ -16,11 +17,8 @@ from services.reporting.queries.log.derived_entries import SERVICE_SOURCES, deri
 from thidua.contracts import SERVICES, service_of
 from thidua.log import read_entry
 from thidua.signing.jws import payload_of
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.portal.core.routing import Site
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 SEARCHED_ENTRIES: Final = 500
 """

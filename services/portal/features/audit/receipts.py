@@ -5,17 +5,15 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.sealed_entries import SealedEntry, read_archived_entry_with_proof
 from services.reporting.projections.log.timeline import TimelineEntry, find_timeline_entry
 from thidua.client.receipts import parse_receipt
 from thidua.errors import RejectError
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from services.archive.store import SealedLog
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.archive.store import SealedLog
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 MAX_RECEIPT_LENGTH: Final = 16_384
 _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}", re.ASCII)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Query, Request
 from fastapi.responses import PlainTextResponse, Response
@@ -14,7 +14,7 @@ from services.archive.table_check import read_table_check
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.portal.core.sealed_entries import read_archived_entry_bytes
 from services.portal.features.audit.audit_pages import audit_pages
 from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
@@ -24,9 +24,6 @@ from services.reporting.projector.fingerprint import is_built_by_this_release
 from services.reporting.queries.filed_papers import outdated_results_and_papers
 from services.reporting.queries.outcome import read_cycle_outcome
 from thidua.tlog.proofs import prove
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
@@ -11,7 +11,7 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.reporting.engine.name_order import name_key
 from services.reporting.projections.honours import honour_decisions
 from services.reporting.projections.registry.units import authorities
@@ -23,9 +23,6 @@ from services.reporting.queries.awards.statistics import (
 )
 from services.reporting.queries.registry.unit_queries import get_name_lookup, is_registered_unit
 from thidua.words.years import YearKind, joint_name, joint_span
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 _LINES_PER_PAGE: Final = 300
 

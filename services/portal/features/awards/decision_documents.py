@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from datetime import date
 
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
 from services.portal.features.conference.minutes import proposing_conference
 from services.portal.papers.layout.amounts import amount_with_words
 from services.portal.papers.layout.blocks import (
     Annex,
+    Block,
     Column,
     DraftingInstruction,
     Grant,
+    OfficialDocument,
     Paragraph,
     Table,
 )
@@ -25,21 +28,14 @@ from services.portal.papers.layout.letterheads import as_of_typed_date
 from services.portal.papers.layout.meetings import cite_minutes
 from services.portal.papers.layout.openings import decision_opening
 from services.portal.papers.layout.subjects import YEAR
-from services.reporting.queries.awards.award_queries import decisions_of_day, read_awards
+from services.reporting.queries.awards.award_queries import Award, decisions_of_day, read_awards
 from services.reporting.queries.awards.progress_queries import read_award_progress
 from services.reporting.queries.registry.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )
 from thidua_server.rules.awards import has_council_approved
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import date
-
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.queries.awards.award_queries import Award
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def decision_codes(data: DocumentData) -> list[str]:

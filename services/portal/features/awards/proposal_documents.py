@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 from math import inf
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.features.conference.minutes import proposing_conference
 from services.portal.features.reports.documents import target_results
 from services.portal.features.voting.counting_minutes import format_percentage
 from services.portal.papers.layout.blocks import (
     Annex,
+    Block,
     BulletList,
     Column,
     Heading,
+    OfficialDocument,
     Paragraph,
     Signature,
     Table,
@@ -43,7 +46,7 @@ from services.portal.papers.layout.signatures import (
 )
 from services.portal.papers.layout.subjects import year_subject_if
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.awards.award_queries import Award, read_awards
 from services.reporting.queries.awards.statistics import awards_only_imported
 from services.reporting.queries.dossier_queries import list_dossiers
 from services.reporting.queries.registry.body_names import (
@@ -51,17 +54,10 @@ from services.reporting.queries.registry.body_names import (
     SHORT_BLANK,
     submission_addressee,
 )
-from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.queries.voting.ballot_queries import Ballot, list_ballots
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.queries.awards.award_queries import Award
-    from services.reporting.queries.voting.ballot_queries import Ballot
-    from thidua_server.rules.award_progress import State
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from thidua_server.rules.award_progress import State
 
 _YEARS_BACK: Final = 5
 _PROFILE: Final = {

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -11,17 +11,14 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.queries.awards.award_queries import Awards, read_awards
 from services.reporting.queries.awards.council_results import read_council_results
 from services.reporting.queries.awards.progress_queries import read_award_progress
 from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def _api(site: Site) -> APIRouter:

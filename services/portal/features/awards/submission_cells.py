@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.assumed_dates import with_deadline
 from services.portal.core.workspace.cells import Cell, is_row_filled, stored_file
-from services.portal.core.workspace.editor import OFFICER
+from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.conference.conference import members_without_keys
 from services.reporting.queries.filed_papers import outdated_results_and_papers
@@ -17,12 +18,7 @@ from thidua.refusals import Code
 from thidua.words.codes import Word
 from thidua.words.fields import PAPERS
 from thidua.words.terms import BLOCK, CLUSTER
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.ballots.queries import Conference, YearEndState
-    from services.portal.core.workspace.editor import YearEditor
+lazy from services.ballots.queries import Conference, YearEndState
 
 _SUBMISSION: Final = "to-trinh"
 _ACHIEVEMENTS: Final = "bao-cao-thanh-tich"

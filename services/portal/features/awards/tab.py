@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from datetime import date
 from functools import partial
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.ballots import queries as ballots
 from services.portal.core.ledger.base_salary import unrecorded_salary
@@ -18,7 +20,7 @@ from services.portal.core.workspace.cells import (
     is_row_filled,
     stored_file,
 )
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.tabs import Part, Tab
 from services.portal.features.awards.submission_cells import (
@@ -32,12 +34,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.refusals import Code
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from datetime import date
-
-    from services.portal.core.workspace.editor import YearEditor
 
 _ATTACH: Final = Word(
     "Chỉ cần đính kèm tệp quyết định. Nếu không có tệp thì phải nhập kết quả thẩm định và số phiếu của Hội đồng.",

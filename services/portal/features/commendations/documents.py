@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
-from services.portal.papers.layout.blocks import Grant, Paragraph
+from services.portal.papers.layout.blocks import Grant, OfficialDocument, Paragraph
 from services.portal.papers.layout.body import (
     assemble_document,
     end_with_full_stop,
@@ -21,14 +21,10 @@ from services.portal.papers.layout.extracts import as_extract_if_partial
 from services.portal.papers.layout.letterheads import as_of_typed_date
 from services.portal.papers.layout.openings import decision_opening, unit_document_opening
 from services.portal.papers.layout.signatures import signature_block, unit_head_signature
-from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.commendations import Commendation, list_commendations
 from services.reporting.queries.awards.award_queries import decisions_of_day
 from services.reporting.queries.registry.body_names import submission_addressee
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.commendations import Commendation
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 _KINDS: Final = {"sudden": "khen thưởng đột xuất", "thematic": "khen thưởng theo chuyên đề"}
 _ACTIVE_STATES: Final = ("proposed", "decided")

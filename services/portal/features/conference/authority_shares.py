@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
 from services.reporting.queries.secret_ballots.share_keepers import key_keeper, share_keepers
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from thidua.contracts.secret_ballots import ElectionDrafted
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from thidua.contracts.secret_ballots import ElectionDrafted
 
 
 def keepers_of_new_key(request: DeskRequest, authority: str) -> str:

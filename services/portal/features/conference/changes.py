@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.ballots import queries as ballots
 from services.reporting.queries.log.latest_entries import (
@@ -15,12 +15,10 @@ from thidua.contracts.ballots import VoteCast
 from thidua.contracts.base import next_year
 from thidua.contracts.secret_ballots import SecretVoteCast
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.portal.core.ledger.ledger import Ledger
-    from services.portal.features.conference.conference import ConferenceView
-    from services.portal.features.conference.headline import Announcement
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.features.conference.conference import ConferenceView
+lazy from services.portal.features.conference.headline import Announcement
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _VOTES: Final = {*wire_names(VoteCast), *wire_names(SecretVoteCast)}
 

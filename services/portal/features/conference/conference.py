@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from datetime import date
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
@@ -28,20 +30,14 @@ from thidua.contracts import pledges as p
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.officers import ActingOfficers
-from thidua.deciding.registry import heirs
+from thidua.deciding.registry import Registry, heirs
 from thidua_server.rules.meetings import is_by_election
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-    from datetime import date
-
-    from services.ballots.queries import YearEndState
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
-    from thidua.deciding.offers import Offer
-    from thidua.deciding.registry import Registry
+lazy from services.ballots.queries import YearEndState
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.offers import Offer
 
 OFFICES: Final = ("chair", "deputy")
 _STEPS: Final = {

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Annotated, Final
+from collections.abc import Sequence
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Header, Query, Request, Response
 from fastapi.responses import HTMLResponse, JSONResponse, RedirectResponse
@@ -12,7 +13,13 @@ from services.common.access.guard import READER
 from services.pledges import queries as pledges
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.held_keys import held_authority_kid
-from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import (
+    POLICY,
+    ROOT,
+    DeskPages,
+    DeskRequest,
+    read_form,
+)
 from services.portal.core.live_parts import LIVE
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
@@ -34,8 +41,12 @@ from services.portal.features.conference.steps.meeting import (
     attendance_statuses,
 )
 from services.portal.features.conference.steps.secret_ballot import closing_rule
-from services.portal.features.conference.steps.step import STEP_FIELD, Screen, plan_step
-from services.portal.features.secret_ballots.secret_tasks import secret_tasks, voiding_path
+from services.portal.features.conference.steps.step import STEP_FIELD, Screen, Step, plan_step
+from services.portal.features.secret_ballots.secret_tasks import (
+    SecretTask,
+    secret_tasks,
+    voiding_path,
+)
 from services.portal.features.secret_ballots.trustee_page import trustee_path
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.queries.year.board import latest_result_position
@@ -43,17 +54,10 @@ from thidua.clock import local_day
 from thidua.contracts.ballots import RollCallClosed
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import ClockAdvanced
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.features.conference.steps.step import Step
-    from services.portal.features.secret_ballots.secret_tasks import SecretTask
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
 _JOIN: Final = "/hoi-nghi"

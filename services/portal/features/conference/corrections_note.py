@@ -7,9 +7,10 @@ exactly what a reader of the minutes would notice, whichever event caused it.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from itertools import chain, pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.features.conference.documents import find_conference
 from services.portal.features.conference.minutes import (
@@ -22,6 +23,7 @@ from services.portal.papers.layout.blocks import (
     Column,
     LegalBases,
     Note,
+    OfficialDocument,
     Paragraph,
     Signatures,
     Table,
@@ -35,6 +37,7 @@ from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import signature_block
 from services.portal.papers.layout.statements import Difference, read_statements
 from services.reporting.projections.log.corrections import (
+    Replacement,
     list_corrections,
     list_replacements,
 )
@@ -42,12 +45,6 @@ from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.scoring.ranking import ranking_history
 from services.reporting.projections.typing_errors import list_typing_errors, typing_error_positions
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.reporting.projections.log.corrections import Replacement
 
 _NAME: Final = "Bản đính chính"
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import timedelta
-from typing import TYPE_CHECKING
 
 from services.portal.features.conference.slips import read_slips
 from services.portal.papers.layout.blocks import (
     Column,
+    OfficialDocument,
     Paragraph,
     Signature,
     Signatures,
@@ -21,14 +21,14 @@ from services.portal.papers.layout.meetings import conference_place, conference_
 from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import chair_signature_blocks
 from services.portal.papers.layout.subjects import without_duplicates
-from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.conference.conferences import (
+    Conference,
+    conferences,
+    list_conferences,
+)
 from services.reporting.queries.conference.standing import read_meeting_kinds
 from services.reporting.queries.voting.ballot_queries import ballot_summaries, list_ballots
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.conference.conferences import Conference
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def find_conference(data: DocumentData) -> Conference | None:

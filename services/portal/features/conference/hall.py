@@ -7,7 +7,10 @@ Every phone in the hall requests the screen at about the same time. Nothing here
 from __future__ import annotations
 
 import threading
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
+
+lazy from markupsafe import Markup
 
 from services.ballots import queries as ballots
 from services.portal.features.conference.authority_shares import keepers_of_ballot
@@ -21,13 +24,7 @@ from services.portal.features.conference.headline import read_announcement
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.queries.voting.ballot_queries import awaited_repeats
 from thidua.clock import local_day
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from markupsafe import Markup
-
-    from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.request_context import DeskRequest
 
 
 class Hall:

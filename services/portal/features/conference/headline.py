@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from services.portal.features.conference.conference import item_key
-from services.portal.features.conference.steps.agenda import CLOSING, PLEDGE
+from services.portal.features.conference.conference import ConferenceView, item_key
+from services.portal.features.conference.steps.agenda import CLOSING, PLEDGE, Agenda
 from services.portal.features.conference.steps.next_year import offices_awaited_by_pledge
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.pledge.pledges import drafts, signatures
@@ -15,18 +16,11 @@ from services.reporting.queries.awards.award_queries import read_awards
 from services.reporting.queries.secret_ballots.secret_queries import (
     questions_registered_for_since,
 )
-from services.reporting.queries.voting.ballot_queries import has_ballot_since
+from services.reporting.queries.voting.ballot_queries import BallotDetails, has_ballot_since
 from thidua.contracts.base import next_year
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.ballots.queries import SecretProgress
-    from services.portal.features.conference.conference import ConferenceView
-    from services.portal.features.conference.steps.agenda import Agenda
-    from services.portal.features.conference.steps.step import Screen
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.voting.ballot_queries import BallotDetails
+lazy from services.ballots.queries import SecretProgress
+lazy from services.portal.features.conference.steps.step import Screen
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class Result(NamedTuple):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from dataclasses import replace
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.features.conference.documents import find_conference
 from services.portal.features.conference.minutes_votes import (
@@ -16,7 +16,14 @@ from services.portal.features.conference.minutes_votes import (
 )
 from services.portal.features.pledge.documents import signed_targets_table
 from services.portal.features.scoring.documents import left_out_notes, ranking_notes, ranking_table
-from services.portal.papers.layout.blocks import BulletList, Heading, Paragraph, Subheading
+from services.portal.papers.layout.blocks import (
+    Block,
+    BulletList,
+    Heading,
+    OfficialDocument,
+    Paragraph,
+    Subheading,
+)
 from services.portal.papers.layout.body import (
     assemble_document,
     list_with_introduction,
@@ -35,7 +42,11 @@ from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import signature_block
 from services.reporting.projections.conference.attendance import Sitting, list_sittings
 from services.reporting.projections.conference.conference_records import read_vote_records
-from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.conference.conferences import (
+    Conference,
+    conferences,
+    list_conferences,
+)
 from services.reporting.projections.log.corrections import item_events
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.scoring.ranking import Ranking, find_ranking
@@ -43,16 +54,12 @@ from services.reporting.projections.voting.outdated import list_ballot_annulment
 from services.reporting.queries.conference.standing import read_meeting_kinds
 from services.reporting.queries.pledge.pledge_queries import find_pledge
 from services.reporting.queries.voting.ballot_queries import (
+    Ballot,
     list_ballots,
 )
 from thidua.contracts.ballots import ConferenceClosed
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.conference.conferences import Conference
-    from services.reporting.queries.awards.award_queries import Award
-    from services.reporting.queries.voting.ballot_queries import Ballot
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.queries.awards.award_queries import Award
 
 SCORES_TITLE: Final = "Chấm điểm, xếp hạng thi đua"
 

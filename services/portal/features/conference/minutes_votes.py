@@ -2,25 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     format_percentage,
     remark_on_blank_votes,
 )
-from services.portal.papers.layout.blocks import Column, Paragraph, Table
+from services.portal.papers.layout.blocks import Block, Column, Paragraph, Table
 from services.portal.papers.layout.body import end_with_full_stop
 from services.portal.papers.layout.meetings import describe_attendance_change
 from services.reporting.projections.conference.attendance import changes_during_ballot
-from services.reporting.queries.voting.ballot_queries import ballot_details
+from services.reporting.queries.voting.ballot_queries import Ballot, ballot_details
 from services.reporting.queries.voting.conclusion import describe_ballot_outcome
 from services.reporting.queries.voting.slips import count_slips
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import Block
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.queries.voting.ballot_queries import Ballot
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def is_election(ballot: Ballot) -> bool:

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from datetime import datetime
+from typing import NamedTuple
 
 from services.ballots import queries as ballots
 from thidua.contracts.ballots import RollCallClosed
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.portal.features.conference.steps.step import Screen
 
 
 class OwnVote(NamedTuple):

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
-from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.conference.conference_page import conference_pages
 from services.portal.features.conference.shared_stage import live_stage
 from services.reporting.projections.conference.conferences import Conference, list_conferences
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -2,25 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from datetime import datetime, time, timedelta
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.task_seasons import early_conference_notice
 from services.portal.core.workspace.cells import Cell, is_row_filled
-from services.portal.core.workspace.editor import AUTHORITY, OFFICER
+from services.portal.core.workspace.editor import AUTHORITY, OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from thidua.clock import LOCAL, start_of_local_day
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import E, RecordedItem
-    from thidua.contracts import EventData
-    from thidua.contracts.rulebook import Question
+lazy from services.portal.core.workspace.recorded import E, RecordedItem
+lazy from thidua.contracts import EventData
+lazy from thidua.contracts.rulebook import Question
 
 _USUAL_START: Final = time(8)
 _SHORTEST_MEETING: Final = timedelta(hours=1)

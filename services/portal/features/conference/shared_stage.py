@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter, Response
 
-from services.portal.core.desk.request_context import DeskPages
+from services.portal.core.desk.request_context import DeskPages, DeskRequest
 from services.portal.core.live_parts import REFRESH_SECONDS, Part, PollParameters
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
@@ -19,10 +19,7 @@ from services.portal.features.conference.steps.step import Screen
 from services.portal.features.conference.vote_offer import vote_offer
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.routing import Site
+lazy from services.portal.core.routing import Site
 
 STAGE: Final = "/hoi-nghi"
 COALESCE_SECONDS: Final = 2.0

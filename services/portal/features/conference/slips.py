@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.ballots.queries import JUDGE, Slip, YearEndState
 from services.portal.core.ledger.ledger import replay_subjects
 from services.portal.papers.layout.history import source_positions
 from services.reporting.projections.registry.units import authorities
 from thidua.clock import local_day
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def read_slips(data: DocumentData) -> dict[str, Slip]:

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from urllib.parse import urlencode
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Information
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, number_cell
-from services.portal.core.workspace.facts import Fault
-from services.portal.core.workspace.tabs import Link, Part, Tab
+from services.portal.core.workspace.facts import Fact, Fault
+from services.portal.core.workspace.tabs import Link, Note, Part, Tab
 from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_parts import Votes
 from services.portal.features.scoring.tab import CLOSED_ON
@@ -20,13 +21,7 @@ from services.reporting.queries.voting.ballot_queries import Ballot, ballot_name
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 from thidua_server.rules.meetings import is_by_election
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.facts import Fact
-    from services.portal.core.workspace.tabs import Note
+lazy from services.portal.core.workspace.editor import YearEditor
 
 
 class _Approval:

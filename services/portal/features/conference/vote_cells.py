@@ -2,27 +2,22 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, get_args
+from collections.abc import Iterable, Iterator
+from typing import Any, Final, get_args
 
 from services.portal.core.signing import findings
-from services.portal.core.workspace.cells import Cell
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.cells import Cell, Kind
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from thidua.contracts import ballots as b
 from thidua.deciding.rule_versions import OWN_COUNT_RETYPED_SINCE
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.ballots.queries import Ballot
-    from services.portal.core.workspace.cells import Kind
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
-    from services.portal.features.conference.session import Session
-    from thidua.contracts import EventData
-    from thidua.contracts.rulebook import Question
+lazy from services.ballots.queries import Ballot
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from services.portal.features.conference.session import Session
+lazy from thidua.contracts import EventData
+lazy from thidua.contracts.rulebook import Question
 
 SWITCH_TO_VOTE: Final = Word(
     "Nếu có bỏ phiếu: ở thẻ Quy chế, mục “Cách tổ chức”, bỏ dấu “thống nhất, không bỏ phiếu” của danh hiệu này, rồi ghi số phiếu ở thẻ Hội nghị.",

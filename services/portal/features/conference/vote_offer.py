@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.portal.core.desk.display_names import task_title
-from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.desk.tasks import Task, available_tasks
 from thidua.contracts.ballots import VoteCast
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.tasks import Task
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.portal.features.conference.steps.step import Screen
 
 
 def vote_offer(screen: Screen) -> dict[str, Any] | None:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from itertools import takewhile
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from services.portal.core.signing.findings import Information
-from services.portal.core.workspace.facts import Fault
+from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.conference.vote_cells import Consent, Count, Tie
 from services.portal.features.conference.vote_tables import (
@@ -19,17 +20,12 @@ from services.portal.features.conference.vote_tables import (
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 from thidua.words.codes import Word
+lazy from services.ballots.queries import Ballot
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.features.conference.session import Session
+lazy from thidua.contracts.rulebook import Question
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from services.ballots.queries import Ballot
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.facts import Fact
-    from services.portal.features.conference.session import Session
-    from thidua.contracts.rulebook import Question
-
-    _Facts = Callable[[], Iterable[Fact | Fault]]
+type _Facts = Callable[[], Iterable[Fact | Fault]]
 
 _OFFICES: Final = get_args(b.Office)
 

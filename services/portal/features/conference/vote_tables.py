@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, number_cell
-from services.portal.features.conference.vote_cells import SWITCH_TO_VOTE
+from services.portal.features.conference.vote_cells import SWITCH_TO_VOTE, Consent, Count, Tie
 from services.portal.features.rulebook.rulebook_summary import describe_threshold
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.ballots.queries import Ballot
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.conference.session import Session
-    from services.portal.features.conference.vote_cells import Consent, Count, Tie
-    from thidua.deciding import Refused
+lazy from services.ballots.queries import Ballot
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.features.conference.session import Session
+lazy from thidua.deciding import Refused
 
 
 def _obstacle(year: YearEditor, refused: Refused | None) -> str:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.field_names import event_field
 from services.reporting.projections.log.corrections import latest_event_per_item
 from services.reporting.projections.log.timeline import find_timeline_entry
@@ -14,11 +14,8 @@ from thidua.contracts.recording import DisputeAnswered
 from thidua.contracts.remedies import Bilingual
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from thidua.deciding import Refused
-    from thidua.deciding.offers import Offer
+lazy from thidua.deciding import Refused
+lazy from thidua.deciding.offers import Offer
 
 _WITHDRAW_CROSS_CHECK: Final = Bilingual("Rút lại kết quả chấm chéo", "Withdraw the cross-check")
 _CORRECT_RECORD: Final = Bilingual("Sửa nội dung bị kiến nghị", "Correct the disputed record")

@@ -6,16 +6,17 @@ They are generated from the table that lists, for each event type, how a mistake
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.desk.remedy_labels import correction_task_label
 from services.portal.core.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.core.desk.tasks import OriginalEvent, Task
-from services.portal.core.forms.field_specs import field_specs
+from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.portal.core.ledger.dry_run import try_event
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
-from thidua.contracts import Role, service_of, taken_by
+from thidua.contracts import Event, EventData, Role, service_of, taken_by
 from thidua.contracts.declared import ABOUT
 from thidua.contracts.remedies import (
     REMEDIES,
@@ -28,15 +29,9 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from thidua.contracts import Event, EventData
-    from thidua.deciding import Refused
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from thidua.deciding import Refused
 
 _CORRECT: Final = "dinh-chinh"
 _WITHDRAW: Final = "rut-lai"

@@ -2,26 +2,29 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Query, Response
 from fastapi.responses import HTMLResponse
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS
-from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.features.corrections.blocking_entries import find_blocking_entry
 from services.portal.features.corrections.remedies import (
+    CorrectionOption,
     correction_options,
     superseding_tasks,
     supports_corrections,
 )
 from services.reporting.projections.log.corrections import latest_event_per_item
 from services.reporting.projections.log.timeline import (
+    TimelineEntry,
     find_timeline_entry,
     timeline_entries,
     timeline_entries_at_positions,
@@ -31,18 +34,11 @@ from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import subjects_of
 from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.features.corrections.remedies import CorrectionOption
-    from services.reporting.projections.log.timeline import TimelineEntry
-    from thidua.contracts.base import Role
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from thidua.contracts.base import Role
 
 _PAGE_SIZE: Final = 20
 _Position = Annotated[int | None, Query(ge=1, le=2**53)]

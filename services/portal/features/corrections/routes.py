@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Query
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.portal.features.corrections.remedies_page import correction_pages
 from services.reporting.projections.log.corrections import Replacement, list_corrections
 from services.reporting.projections.typing_errors import TypingError, list_typing_errors
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.desk.form_validation import build_event
 from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.field_specs import field_specs
-from services.portal.core.forms.form_parsing import FieldError
+from services.portal.core.forms.form_parsing import FieldError, FormInput
 from services.portal.core.forms.record_source import SOURCE_REFERENCE, STATED
 from services.portal.core.signing.suggested_values import confirm_suggestions
 from services.reporting.projections.rulebook.requirements import missing_required_documents
@@ -20,15 +21,10 @@ from thidua.contracts.subject import parse_subject
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.text import display_date
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.signing.batch_plan import EventBatchPlan
-    from services.portal.core.signing.findings import Question
-    from thidua.contracts import EventData
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.signing.batch_plan import EventBatchPlan
+lazy from services.portal.core.signing.findings import Question
+lazy from thidua.contracts import EventData
 
 RECEIVED_ON: Final = "received_on"
 _SHARED_FIELDS: Final = (RECEIVED_ON, STATED.name, SOURCE_REFERENCE.name)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from fastapi import APIRouter, Request, Response
 
@@ -12,16 +13,18 @@ from services.portal.core.desk.request_context import (
     ROOT,
     SANDBOX_TIME,
     DeskPages,
+    DeskRequest,
     read_form,
     submission_time,
 )
-from services.portal.core.forms.form_parsing import FieldError, format_input
+from services.portal.core.forms.form_parsing import FieldError, FormInput, format_input
 from services.portal.core.forms.forms import Field, Option
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.features.dossiers.dossier_queue import (
+    WaitingDossier,
     add_verdicts,
     confirm_receipt_day,
     dossier_task,
@@ -32,16 +35,9 @@ from services.portal.features.dossiers.dossier_queue import (
 from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from thidua.clock import format_instant
 from thidua.contracts.ballots import DossierAppraised
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.features.dossiers.dossier_queue import WaitingDossier
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 PATH: Final = "ho-so"
 _MAX_SHOWN: Final = 25

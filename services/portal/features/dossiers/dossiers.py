@@ -2,23 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
 from services.reporting.projections.rulebook.requirements import missing_required_documents
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.dossier_queries import list_dossiers
+from services.reporting.queries.awards.award_queries import Award, read_awards
+from services.reporting.queries.dossier_queries import Dossier, DossierDeadline, list_dossiers
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from datetime import datetime
-
-    from services.portal.core.desk.tasks import Task
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.awards.award_queries import Award
-    from services.reporting.queries.dossier_queries import Dossier, DossierDeadline
-    from thidua.contracts import units as u
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import units as u
 
 SECTION_BY_EVENT: Final = {
     b.QuotaSet.word(): "rules",

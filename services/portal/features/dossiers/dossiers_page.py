@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse
@@ -21,11 +21,9 @@ from services.reporting.queries.awards.award_queries import read_awards
 from services.reporting.queries.awards.council_results import read_council_results
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import DossierRequirementsSet
-
-if TYPE_CHECKING:
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/ho-so/{authority}/{cluster}/{year}"
 

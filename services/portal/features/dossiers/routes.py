@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -11,7 +12,7 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
 from services.portal.features.dossiers.dossiers_page import dossier_pages
 from services.portal.papers.pages.dossier import missing_documents
@@ -20,11 +21,6 @@ from services.reporting.projections.evidence.file_signatures import read_signatu
 from services.reporting.projections.rulebook.requirements import required_documents
 from services.reporting.queries.awards.progress_queries import read_award_progress
 from services.reporting.queries.dossier_queries import Dossier, list_dossiers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

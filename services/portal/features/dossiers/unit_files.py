@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Mapping
+from typing import NamedTuple
 
-from services.portal.features.dossiers.dossiers import proposed_units
+from services.portal.features.dossiers.dossiers import ProposedUnit, proposed_units
 from services.portal.papers.pages.dossier import uploaded_files
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
-from services.reporting.projections.evidence.signed_papers import list_signed_documents
+from services.reporting.projections.evidence.signed_papers import SignedPaper, list_signed_documents
 from services.reporting.queries.awards.progress_queries import read_award_progress
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.features.dossiers.dossiers import ProposedUnit
-    from services.reporting.projections.evidence.signed_papers import SignedPaper
+lazy from services.portal.core.desk.request_context import DeskRequest
 
 
 class UnitFiles(NamedTuple):

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from fastapi import APIRouter, Response
 
 from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.rendering import parameters as given
 from services.portal.features.evidence.missing_files import PATH, missing_files
-
-if TYPE_CHECKING:
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 
 def missing_file_pages(

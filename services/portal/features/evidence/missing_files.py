@@ -7,26 +7,20 @@ whether such a file was ever uploaded, or whether a lost entry took it down, so 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterable, Iterator
+from typing import Final, NamedTuple
 
-from services.portal.core.desk.request_context import ROOT
-from services.portal.core.desk.submissions import submissions_at_positions
+from services.portal.core.desk.request_context import ROOT, DeskRequest
+from services.portal.core.desk.submissions import Submission, submissions_at_positions
 from services.portal.core.desk.tasks import task_name
-from services.portal.features.evidence.upload_places import find_upload_place
+from services.portal.features.evidence.upload_places import UploadPlace, find_upload_place
 from services.reporting.queries.evidence.absent_files import list_absent_files
 from services.reporting.queries.log.resent_entries import list_restores, resent_positions
 from thidua.clock import local_day
 from thidua.contracts.citations import cited_files_by_owner
 from thidua.contracts.units import EvidenceStoredV2
 from thidua.deciding.duties import subjects_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.submissions import Submission
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.features.evidence.upload_places import UploadPlace
+lazy from services.portal.core.ledger.ledger import LiveLedger
 
 PATH: Final = "tep-thieu"
 _HASH_DIGITS_SHOWN: Final = 8

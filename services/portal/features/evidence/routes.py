@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
-from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.evidence.missing_file_page import missing_file_pages
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.queries.registry.unit_queries import find_unit
 from services.reporting.queries.scoring.score_queries import EvidenceFile, list_evidence_files
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterable
+from typing import Final, NamedTuple
 
 from services.portal.core.ledger.dry_run import try_event
 from thidua.clock import local_day
@@ -14,11 +15,7 @@ from thidua.deciding import Refused
 from thidua.deciding.log_index import service_source
 from thidua.refusals import Code
 from thidua_server.rules.file_access import citation_reaches, is_member_for_files
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.request_context import DeskRequest
 
 _ANY_FILE: Final = EvidenceV2(sha256="0" * 64, bytes=1, name="tep.pdf")
 

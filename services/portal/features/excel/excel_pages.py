@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import HTMLResponse
@@ -28,9 +28,7 @@ from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import WorkbookError
 from thidua.excel.forms import FORMS, form_of
 from thidua.excel.rules import KINDS, Kind, Rules
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
+lazy from services.portal.core.routing import Site
 
 PATH: Final = "/nop-excel"
 _MAX_ERRORS_SHOWN: Final = 200

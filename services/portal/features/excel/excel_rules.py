@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
 
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
@@ -13,9 +12,7 @@ from services.reporting.queries.registry.members import list_year_members
 from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.contracts import pledges as p
 from thidua.excel.rules import Kind, Named, Rules, RulesMissingError, rules_of
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from functools import partial
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+from typing import Annotated, Final, NamedTuple
 
 from fastapi import APIRouter, Path, Request, Response
 from fastapi.responses import HTMLResponse, RedirectResponse
@@ -29,13 +29,11 @@ from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
-
-if TYPE_CHECKING:
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.excel.rules import Rules
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.excel.rules import Rules
 
 PAGE: Final = "/{code}/{task}/excel"
 TEMPLATE: Final = "/{code}/{task}/mau.xlsx"

@@ -2,25 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable
+from typing import NamedTuple
 
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.field_names import with_fields
-from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, to_form_input
+from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, FormInput, to_form_input
 from services.portal.features.excel.excel_rules import form_rules, named_unit
 from thidua.contracts import event_of
-from thidua.excel.forms import FORMS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.excel.checking import Draft, Report
-    from thidua.excel.forms import Form
-    from thidua.excel.rules import Rules
+from thidua.excel.forms import FORMS, Form
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.forms.field_specs import FieldSpec
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.excel.checking import Draft, Report
+lazy from thidua.excel.rules import Rules
 
 
 class WorkbookEvent(NamedTuple):

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Collection, Iterator
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter, FastAPI, Request
 from fastapi.responses import FileResponse, JSONResponse, Response
@@ -30,9 +31,6 @@ from services.portal.features.feed.long_polling import (
 )
 from thidua.client.feed import FeedFilter, HistoryLostError
 from thidua.refusals import Code, problem
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
 
 _ASYNCAPI: Final = Path(__file__).parents[3] / "common" / "asyncapi.json"
 _REPEATABLE: Final = ("type", "cluster", "unit")

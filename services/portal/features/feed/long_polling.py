@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import asyncio
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.archive.event_source import EVERYTHING, Batch, position_of, take_batch
-
-if TYPE_CHECKING:
-    from services.portal.core.log_watcher import LogWatcher
-    from thidua.client.feed import FeedFilter
+lazy from services.portal.core.log_watcher import LogWatcher
+lazy from thidua.client.feed import FeedFilter
 
 MAX_LIMIT: Final = 500
 MAX_WAITING_REQUESTS: Final = 1000

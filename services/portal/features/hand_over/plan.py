@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Mapping
+from typing import Any, Final
 
 from pydantic import ValidationError
 
-from services.portal.core.workspace.cells import YES
+from services.portal.core.workspace.cells import YES, Cell, Kind
 from services.portal.features.officers.hand_over import HandOver
 from services.portal.features.rulebook.set_up import SetUp, SetUpCells, seat_key
 from services.portal.features.workspace.routes import load_year_editor, plan_draft
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.workspace.cells import Cell, Kind
-    from thidua.contracts import EventData
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from thidua.contracts import EventData
 
 LETS_RECORD: Final = "ban-giao/nhap-thay"
 _PASSES_ROLE: Final = "ban-giao/thu-ky"

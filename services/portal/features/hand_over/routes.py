@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 from unicodedata import normalize
 
 from fastapi import APIRouter, Query, Request, Response
@@ -17,12 +17,10 @@ from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.features.hand_over.plan import HandOverPlan
 from services.portal.features.officers.hand_over import PATH
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 
 def _desk_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:

@@ -4,26 +4,21 @@ from __future__ import annotations
 
 import inspect
 import json
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+
+lazy from markupsafe import Markup
 
 from services.common.event_examples import example_events
 from services.portal.core.rendering.navigation import EVENT_CATALOGUE
 from services.portal.features.help.guide_files import render_description
-from thidua.contracts import service_of, wire_names
+from thidua.contracts import EventData, service_of, wire_names
 from thidua.contracts.base import DerivedEventData, Role
 from thidua.contracts.declared import BY_WORD
 from thidua.contracts.remedies import REMEDIES, Bilingual, NoRemedy, Remedy
 from thidua.words.events import event_name
-from thidua.words.fields import field_words
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from markupsafe import Markup
-
-    from thidua.contracts import EventData
-    from thidua.words.fields import FieldWords
+from thidua.words.fields import FieldWords, field_words
 
 ROLE_NAMES: Final = {
     Role.AUTHORITY: Bilingual("cơ quan chủ trì", "authority"),

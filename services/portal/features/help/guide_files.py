@@ -4,23 +4,18 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from markdown_it import MarkdownIt
 from markupsafe import Markup
+lazy from markdown_it.token import Token
 
 from services.portal.core.rendering.navigation import HELP, heading_anchor
-from services.reporting.engine.search_tokens import contains_phrase, tokenise
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from markdown_it.token import Token
-
-    from services.reporting.engine.full_text import SearchPhrase
-    from services.reporting.engine.search_tokens import SearchQuery
+from services.reporting.engine.search_tokens import SearchQuery, contains_phrase, tokenise
+lazy from services.reporting.engine.full_text import SearchPhrase
 
 FOLDER: Final = Path(__file__).with_name("guide")
 PICTURES: Final = FOLDER / "pictures"

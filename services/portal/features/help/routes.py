@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import FileResponse, HTMLResponse
@@ -12,14 +12,11 @@ from fastapi.responses import FileResponse, HTMLResponse
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.navigation import EVENT_CATALOGUE, HELP, REFUSAL_CATALOGUE
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.portal.features.help.event_catalogue import EVENT_TYPES, MAIN_EVENTS, ROLE_NAMES
 from services.portal.features.help.guide_files import PICTURES, guide_pages
 from services.portal.features.help.roles import READERS
 from thidua.refusals import CATALOGUE
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 _REFUSALS: Final = {str(code): refusal for code, refusal in CATALOGUE.items()}
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from services.portal.core.desk.blocked_tasks import blocked_tasks
 from services.portal.core.desk.task_cells import task_path
@@ -26,17 +27,12 @@ from thidua.clock import local_day
 from thidua.contracts.base import next_year
 from thidua.contracts.units import DeadlineExtended
 from thidua.deciding.duties import YEARS
-from thidua.deciding.registry import Frame, cycle_date_range, regulation_in_force
+from thidua.deciding.registry import Frame, Registry, cycle_date_range, regulation_in_force
 from thidua.words.years import SCHOOL
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.rendering.formatting import Formatter
-    from services.reporting.queries.progress import Board
-    from thidua.deciding.registry import Registry
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.reporting.queries.progress import Board
 
 StateFilter = Literal["", "can-xu-ly", "qua-han", "dang-thuc-hien", "chua-mo", "da-ket-thuc"]
 _PAGE_SIZE: Final = 15

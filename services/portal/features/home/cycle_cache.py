@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.log.timeline import subjects_after_position
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class CycleCache[T]:

@@ -2,25 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.desk.blocked_tasks import BlockedTask, blocked_tasks
 from services.portal.core.desk.display_names import DisplayNames, task_title
 from services.portal.core.desk.task_cells import find_cell, task_path
 from services.portal.core.desk.task_seasons import early_conference_notice, first_day_of
-from services.portal.core.desk.tasks import sort_by_urgency
-from services.portal.core.signing.batches import find_batches
-from services.portal.features.dossiers.unit_files import unit_files
+from services.portal.core.desk.tasks import Task, sort_by_urgency
+from services.portal.core.signing.batches import Batch, find_batches
+from services.portal.features.dossiers.unit_files import UnitFiles, unit_files
 from services.portal.features.home.idle_chores import chore_of, idle_chores
 from services.portal.features.home.unit_standing import UnitStanding, read_standing
 from services.portal.features.scoring.closing_preview import (
     ScoringClosurePreview,
     preview_scoring_closure,
 )
-from services.portal.features.scoring.protests import contestable_scores, protest_tasks
+from services.portal.features.scoring.protests import (
+    ContestableScore,
+    contestable_scores,
+    protest_tasks,
+)
 from services.portal.features.year.step_tasks import (
     STEP_OF_EVENT,
     task_for_step,
@@ -33,10 +38,17 @@ from services.reporting.projections.recording.records import (
     read_paper_records,
 )
 from services.reporting.projections.rulebook.rules import cycle_regulation, is_registration_required
-from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking
 from services.reporting.projections.year.cycles import Cycle, find_cycle
 from services.reporting.queries.officers.seat_sentences import Vacancy, vacancies
-from services.reporting.queries.progress import OUTSTANDING, REMINDER_PERIOD
+from services.reporting.queries.progress import (
+    OUTSTANDING,
+    REMINDER_PERIOD,
+    Board,
+    BoardRow,
+    Cell,
+    PendingStep,
+)
 from services.reporting.queries.reports.report_queries import list_reports
 from services.reporting.queries.scoring.score_queries import (
     list_cross_check_teams,
@@ -59,19 +71,9 @@ from thidua.deciding.duties import YEARS, subjects_of
 from thidua.deciding.officers import ActingOfficers
 from thidua.deciding.registry import cycle_date_range
 from thidua_server.rules.seats import Seat
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.signing.batches import Batch
-    from services.portal.features.dossiers.unit_files import UnitFiles
-    from services.portal.features.scoring.protests import ContestableScore
-    from services.reporting.engine.rows import Row
-    from services.reporting.projections.scoring.ranking import Ranking
-    from services.reporting.queries.authority_work import Chore
-    from services.reporting.queries.progress import Board, BoardRow, Cell, PendingStep
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.queries.authority_work import Chore
 
 _OFFICER_EVENTS: Final = frozenset(
     contract.data.word()

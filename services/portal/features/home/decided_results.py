@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -19,10 +19,8 @@ from services.reporting.projections.scoring.ranking import (
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.queries.awards.award_queries import cycles_with_awards, read_awards
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.routing import Site
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class PublicYearResults(NamedTuple):

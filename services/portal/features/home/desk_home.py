@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Query, Response
 
 from services.portal.core.desk.display_names import task_title
-from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
@@ -43,16 +44,10 @@ from services.reporting.queries.filed_papers import outdated_results_and_papers
 from services.reporting.queries.year.board import latest_result_position
 from thidua.clock import local_day
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from typing import Any
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 _RECENT_EVENTS_SHOWN: Final = 20
 _CLUSTERS_PER_PAGE: Final = 12

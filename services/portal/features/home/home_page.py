@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
+from typing import Annotated, Any, Final, NamedTuple
 
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
@@ -11,25 +11,18 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.registry.units import clusters
-from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.cycles import cycles, find_cycle, milestones
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.officers.seats import read_officers
-from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.projections.year.cycles import Cycle, cycles, find_cycle, milestones
+from services.reporting.queries.awards.award_queries import Award, read_awards
+from services.reporting.queries.officers.seats import Officers, read_officers
+from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
 from services.reporting.queries.year.board import read_progress_boards
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.scoring.ranking import Ranking
-    from services.reporting.projections.year.cycles import Cycle
-    from services.reporting.queries.awards.award_queries import Award
-    from services.reporting.queries.officers.seats import Officers
-    from services.reporting.queries.pledge.pledge_queries import Pledge
-    from services.reporting.queries.progress import Board
+lazy from services.portal.core.routing import Site
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.queries.progress import Board
 
 CLUSTERS_PER_PAGE: Final = 5
 

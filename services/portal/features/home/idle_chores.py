@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.officers import list_elected_units
@@ -13,12 +13,8 @@ from services.reporting.queries.dossier_queries import count_dossiers, unreceive
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.deciding.registry import regulation_in_force
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
 
 
 def idle_chores(request: DeskRequest) -> set[Chore]:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Collection
+from datetime import datetime
+from typing import Final, NamedTuple
 
-from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.desk.tasks import Task, available_tasks
 from services.portal.core.field_names import event_field
 from services.portal.core.signing.batches import find_batches
 from thidua.clock import local_day
@@ -12,14 +14,8 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-    from datetime import datetime
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import EventData
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.contracts import EventData
 
 _STEPS: Final[dict[type[EventData], Word]] = {
     u.CalendarPublishedV2: Word("Ngày nghỉ lễ, ngày làm bù", "Holidays and worked weekend days"),

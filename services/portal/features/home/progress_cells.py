@@ -2,19 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.rendering.elements import hidden, link, tag
-from services.portal.core.rendering.formatting import NOTHING
-from services.portal.core.rendering.fragments import element, join
+from services.portal.core.rendering.formatting import NOTHING, Formatter
+from services.portal.core.rendering.fragments import Fragment, element, join
 from thidua.words.plurals import format_count, noun_for
-
-if TYPE_CHECKING:
-    from services.portal.core.rendering.formatting import Formatter
-    from services.portal.core.rendering.fragments import Fragment
-    from services.portal.features.home.cycle_view import CycleView
-    from services.reporting.queries.progress import Cell
+lazy from services.portal.features.home.cycle_view import CycleView
+lazy from services.reporting.queries.progress import Cell
 
 
 class ProgressCells:

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from services.portal.core.desk.elections import awaits_election
-from services.portal.core.desk.tasks import sort_by_urgency
+from services.portal.core.desk.tasks import Task, sort_by_urgency
 from services.reporting.queries.conference.standing import is_meeting_awaited
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.features.home.cycle_view import CycleView
+lazy from services.portal.features.home.cycle_view import CycleView
 
 
 class ToDo(NamedTuple):

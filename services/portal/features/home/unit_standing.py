@@ -2,31 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from decimal import Decimal
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from services.portal.features.scoring.point_changes import PointChange, PointChanges
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.scoring.score_queries import is_scored, read_unit_scores
+from services.reporting.projections.scoring.ranking import RankedUnit, Ranking, find_ranking
+from services.reporting.queries.awards.award_queries import Award, read_awards
+from services.reporting.queries.scoring.score_queries import Scores, is_scored, read_unit_scores
 from services.reporting.queries.scoring.self_scores import SelfScore, read_self_scores
 from services.reporting.queries.scoring.total_parts import Line, TotalPart, unlisted_parts
 from services.units import queries as units
 from thidua.contracts.base import format_points
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-    from services.reporting.queries.awards.award_queries import Award
-    from services.reporting.queries.scoring.score_queries import Scores
-    from thidua.contracts.rulebook import ScoringTableV5
-    from thidua.contracts.units import StandingV2
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
+lazy from thidua.contracts.rulebook import ScoringTableV5
+lazy from thidua.contracts.units import StandingV2
 
 State = Literal["unscored", "provisional", "ranked", "approved", "under-review"]
 

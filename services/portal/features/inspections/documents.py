@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.portal.papers.layout.blocks import (
+    Block,
     BulletList,
     Column,
     Heading,
+    OfficialDocument,
     Paragraph,
     Signature,
     Table,
@@ -25,12 +25,8 @@ from services.portal.papers.layout.signatures import (
     signature_block,
     unit_head_name,
 )
-from services.reporting.projections.inspections import list_inspections
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.inspections import Inspection
+from services.reporting.projections.inspections import Inspection, list_inspections
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def inspection_codes(data: DocumentData) -> list[str]:

@@ -3,13 +3,20 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterator
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter, Request, Response
 
 from services.portal.core.desk.issued_tokens import valid_tokens
-from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import (
+    BACK_TO_FORM_FIELD,
+    ROOT,
+    DeskPages,
+    DeskRequest,
+    read_form,
+)
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
@@ -17,17 +24,12 @@ from services.portal.core.signing.findings import Question
 from services.portal.features.key_leaks.tracing import trace_leak
 from thidua.clock import local_day
 from thidua.contracts.units import KeyRevoked
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from thidua.client.key_leak import KeyLeak
-    from thidua.deciding.registry import Key
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from thidua.client.key_leak import KeyLeak
+lazy from thidua.deciding.registry import Key
 
 _PATH: Final = "khoa-bi-lo"
 _KEY_FIELD: Final = "khoa"

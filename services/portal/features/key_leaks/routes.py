@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from datetime import date
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering.errors import require_found
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.portal.features.key_leaks.leak_page import leak_pages
 from services.portal.features.key_leaks.tracing import trace_leak
 from thidua.client.key_leak import KeyLeak
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
+from datetime import date
 from functools import partial
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from services.portal.core.desk.issued_tokens import entries_of_types
 from thidua.client.key_leak import Credential, KeyLeak
 from thidua.clock import format_instant, local_day
+from thidua.contracts import Event, wire_names
 from thidua.contracts import units as u
-from thidua.contracts import wire_names
 from thidua.deciding.judge_versions import NEWEST
 from thidua_server.rules.key_revocation import is_revocation_new
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import Event
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _GRANTING_TYPES: Final = wire_names(
     u.KeyRegisteredV2, u.KeyRotated, u.InvitationIssued, u.InvitationAccepted, u.ReadTokenIssued

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from urllib.parse import urlencode
 
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import JSONResponse, RedirectResponse
 from sqlalchemy.exc import SQLAlchemyError
+lazy from starlette.types import Scope
 
 from services.common.access.guard import problem_response
 from services.common.access.readers import KeyDirectory
@@ -21,13 +22,9 @@ from services.portal.features.keys.key_lookup import look_up_key
 from thidua.clock import WallClock, format_instant, local_day
 from thidua.contracts.units import ReadTokenIssued
 from thidua.errors import ThiduaError
-
-if TYPE_CHECKING:
-    from starlette.types import Scope
-
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 _READ_TOKENS: Final = "quyen-xem"
 _NO_STORE: Final = {"cache-control": "no-store"}

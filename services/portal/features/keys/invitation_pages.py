@@ -7,32 +7,32 @@ The secret in an invitation link never reaches the server.
 from __future__ import annotations
 
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+from typing import Annotated, Final, NamedTuple
 
 from fastapi import APIRouter, Query, Request, Response
 from fastapi.responses import JSONResponse
 
-from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_route import request_address
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.officers.hand_over import latest_hand_over
 from services.portal.features.officers.secretaries import has_secretary
 from services.portal.features.registry.registry_tables import matching_units
-from services.reporting.projections.keys.invitations import find_invitations, invitations
+from services.reporting.projections.keys.invitations import (
+    Invitation,
+    find_invitations,
+    invitations,
+)
 from services.reporting.queries.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
 from thidua.client.invitation import SETUP_PATH
 from thidua.clock import format_instant, local_day
 from thidua.contracts.units import InvitationIssued
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.keys.invitations import Invitation
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 JOIN_PATH: Final = "/tham-gia"
 """The path of the set-up link, which becomes the first user's invitation once the log exists."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from datetime import date, datetime
+from typing import Any
 
 from services.common.access.readers import check_unit_active
 from services.portal.core.rendering.formatting import Formatter
@@ -10,13 +11,9 @@ from services.reporting.projections.keys.invitations import find_invitations
 from thidua.clock import local_day
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.deciding.key_offices import units_of_office
-
-if TYPE_CHECKING:
-    from datetime import date, datetime
-
-    from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.deciding.registry import Key
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.deciding.registry import Key
 
 
 def look_up_key(ledger: Ledger, read: ReadSnapshot, spki: str, now: datetime) -> dict[str, Any]:

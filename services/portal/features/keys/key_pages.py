@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse, JSONResponse
@@ -14,14 +15,10 @@ from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
 from services.portal.core.rendering.formatting import Formatter
 from services.reporting.engine.name_order import name_key
 from thidua.clock import WallClock, format_instant, local_day
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from thidua.deciding.registry import Key
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from thidua.deciding.registry import Key
 
 PATH: Final = "/khoa"
 TEMPLATES: Final = {

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.portal.features.keys.access_pages import access_pages
 from services.portal.features.keys.invitation_pages import invitation_pages
 from services.portal.features.keys.key_pages import key_pages
 from services.reporting.projections.keys.keys import RegisteredKey, all_keys
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

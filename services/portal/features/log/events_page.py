@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 from urllib.parse import urlencode
 
 from fastapi import APIRouter, Depends, Query, Response
@@ -33,10 +33,8 @@ from thidua.log import Names
 from thidua.text import collation_key
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.routing import Site
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 PATH: Final = "/su-kien"
 MAIN_EVENTS: Final = (ReportSubmittedV3, VoteCast, ChairElected, PledgeSigned)

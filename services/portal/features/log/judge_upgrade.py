@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter, Request, Response
 
@@ -14,12 +14,10 @@ from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from thidua.deciding.judge_versions import CHANGES
 from thidua.release import development_warning
-
-if TYPE_CHECKING:
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from thidua.language import Bilingual
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from thidua.language import Bilingual
 
 _PATH: Final = "phien-ban"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import re
 import unicodedata
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
@@ -16,12 +16,10 @@ from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from services.reporting.projections.log.timeline import timeline_entries
 from thidua.contracts.units import LogRestored
-
-if TYPE_CHECKING:
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 _PATH: Final = "khoi-phuc"
 _REASON_FIELD: Final = "ly-do"

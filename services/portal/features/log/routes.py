@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from urllib.parse import urlencode
 
 from fastapi import APIRouter
@@ -13,7 +13,7 @@ from services.portal.core.api_responses import Answer, Counted, Listed
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.portal.features.log.events_page import events_page, live_events
 from services.portal.features.log.judge_upgrade import judge_upgrade_pages
 from services.portal.features.log.restore_page import restore_pages
@@ -30,9 +30,6 @@ from services.reporting.projections.log.timeline import (
     find_timeline_entry,
     timeline_entries,
 )
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

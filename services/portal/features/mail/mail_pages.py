@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from fastapi import APIRouter, Response
 from fastapi.responses import RedirectResponse
@@ -19,12 +18,10 @@ from services.reporting.queries.progress import TARGET_RESULTS
 from thidua.contracts.ballots import ClusterReportSubmitted
 from thidua.contracts.pledges import ShortcomingMended
 from thidua.contracts.units import CrossCheckRecordedV3
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 _EVENT_BY_STEP = {
     "cross-check": CrossCheckRecordedV3.word(),

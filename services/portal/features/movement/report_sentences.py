@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
-from services.portal.papers.layout.blocks import Paragraph
+from services.portal.papers.layout.blocks import Block, Paragraph
 from services.portal.papers.layout.body import end_with_full_stop, list_with_introduction
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.movement import list_good_practice_examples
 from services.reporting.queries.registry.body_names import DOTS
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import Block
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def describe_good_practices(data: DocumentData, unit: str) -> tuple[str, ...]:

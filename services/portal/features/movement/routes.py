@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -11,16 +11,13 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.movement import (
     GoodExample,
     filter_good_practices,
     list_good_practice_examples,
 )
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
-from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
 from services.reporting.queries.voting.ballot_queries import list_nominations
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import date
-from typing import TYPE_CHECKING
 
-from services.portal.papers.layout.blocks import BulletList, Paragraph
+from services.portal.papers.layout.blocks import BulletList, OfficialDocument, Paragraph
 from services.portal.papers.layout.body import assemble_document
 from services.portal.papers.layout.extracts import as_extract_if_partial
 from services.portal.papers.layout.legal_bases import decision_number
@@ -14,15 +13,15 @@ from services.portal.papers.layout.letterheads import as_of_typed_date
 from services.portal.papers.layout.openings import decision_opening
 from services.portal.papers.layout.signatures import authority_signature_blocks
 from services.portal.papers.layout.subjects import YEAR
-from services.reporting.projections.officers.officers import list_officer_steps, recognitions_of_day
+from services.reporting.projections.officers.officers import (
+    OfficerStep,
+    list_officer_steps,
+    recognitions_of_day,
+)
 from services.reporting.queries.officers.seats import read_seats
 from thidua.text import display_date
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.officers.officers import OfficerStep
-    from thidua_server.rules.seats import Term
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from thidua_server.rules.seats import Term
 
 
 def recognition_codes(data: DocumentData) -> list[str]:

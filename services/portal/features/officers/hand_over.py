@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import timedelta
 from functools import cached_property
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.desk.elections import awaits_election
 from services.portal.features.officers.secretaries import has_secretary, secretary_keys
-from services.reporting.projections.keys.invitations import find_invitations
+from services.reporting.projections.keys.invitations import Invitation, find_invitations
 from services.reporting.queries.conference.standing import list_year_end_conferences
 from services.reporting.queries.officers.seat_sentences import describe_cause
 from services.units import queries as units
@@ -19,12 +20,7 @@ from thidua.deciding.registry import (
 )
 from thidua.language import Bilingual
 from thidua_server.rules.seats import Seat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.reporting.projections.keys.invitations import Invitation
+lazy from services.portal.core.desk.request_context import DeskRequest
 
 PATH: Final = "ban-giao"
 _ANNOUNCED_FOR: Final = timedelta(days=90)

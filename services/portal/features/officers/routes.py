@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import NotFoundError
-from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.reporting.queries.officers.seats import Officers, officers_by_year, read_officers
 from services.reporting.queries.registry.unit_queries import all_clusters
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

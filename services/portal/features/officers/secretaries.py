@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from operator import itemgetter
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.year.cycles import cycles
 from thidua.clock import local_day
 from thidua.deciding.key_offices import units_of_office
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from thidua.deciding.registry import Registry
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from thidua.deciding.registry import Registry
 
 
 class FormerSecretary(NamedTuple):

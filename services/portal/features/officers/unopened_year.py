@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+lazy from fastapi import Response
 
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.features.officers.hand_over import HandOver
 from thidua.clock import local_day
-
-if TYPE_CHECKING:
-    from fastapi import Response
-
-    from services.portal.core.desk.request_context import DeskPages, DeskRequest
 
 
 def render_unopened_year(

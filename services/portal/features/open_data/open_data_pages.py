@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path
 from fastapi.responses import HTMLResponse, Response
@@ -13,9 +13,7 @@ from services.reporting.engine.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.queries.log.search_queries import published_rows
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
+lazy from services.portal.core.routing import Site
 
 PATH: Final = "/du-lieu-mo"
 MAX_ROWS: Final = 50_000

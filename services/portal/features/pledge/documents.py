@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
 from services.portal.papers.layout.blocks import (
     Annex,
+    Block,
     BulletList,
     Column,
     Heading,
+    OfficialDocument,
     Paragraph,
     Signature,
     Signatures,
@@ -36,15 +36,15 @@ from services.portal.papers.layout.subjects import year_subject_if
 from services.reporting.projections.pledge.pledges import launches, pledges
 from services.reporting.projections.recording.records import paper_records_at_positions
 from services.reporting.projections.year.cycles import steps
-from services.reporting.queries.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.queries.pledge.pledge_queries import (
+    Pledge,
+    find_campaign_launch,
+    find_pledge,
+)
+from services.reporting.queries.pledge.pledge_queries import Signature as PledgeSignature
 from services.reporting.queries.registry.body_names import DOTS
 from services.reporting.queries.year.board import last_valid_day
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.queries.pledge.pledge_queries import Pledge
-    from services.reporting.queries.pledge.pledge_queries import Signature as PledgeSignature
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def build_campaign_plan(data: DocumentData) -> OfficialDocument | None:

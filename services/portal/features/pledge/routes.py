@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -12,12 +12,9 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from statistics import mode
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.pledges import queries as pledges
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, is_row_filled
-from services.portal.core.workspace.editor import OFFICER
+from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Part, Tab
 from services.portal.features.pledge.text_cells import PledgeText, target_table
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from services.portal.core.workspace.editor import YearEditor
 
 
 def _labels(year: YearEditor) -> tuple[str, str, str]:

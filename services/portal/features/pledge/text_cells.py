@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.pledges import queries as pledges
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table, format_value
-from services.portal.core.workspace.editor import OFFICER
+from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact
 from thidua.contracts import pledges as p
 from thidua.contracts.pass_fail import PASS_FAIL, means_pass
 from thidua.deciding.offers import free_name
 from thidua.deciding.rule_versions import PASS_FAIL_TARGETS_SINCE
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts import EventData
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.contracts import EventData
 
 IMPORTED_TARGETS: Final = "giao-uoc/chi-tieu"
 """The cell that holds imported targets: the JSON list of ``TargetV2``. Keys below ``chi-tieu/`` edit its rows."""

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.desk.tasks import Task
-from services.reporting.projections.recording.records import paper_records_at_positions
+from services.reporting.projections.recording.records import Record, paper_records_at_positions
 from thidua.contracts.recording import RecordConfirmed, RecordDisputed
 from thidua.deciding.offers import TEXT, Offer
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.reporting.projections.recording.records import Record
+lazy from services.portal.core.desk.request_context import DeskRequest
 
 _CONFIRM: Final = "xac-nhan"
 _DISPUTE: Final = "kien-nghi"

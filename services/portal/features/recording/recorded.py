@@ -7,12 +7,14 @@ The functions named ``*_log_positions`` return the log entries that one kind of 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
+
+lazy from sqlalchemy import Table
 
 from services.portal.papers.layout.blocks import Note
 from services.portal.papers.layout.document_data import DocumentData
 from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.recording.records import paper_records_at_positions
+from services.reporting.projections.recording.records import Record, paper_records_at_positions
 from services.reporting.projections.year.cycles import steps
 from services.reporting.queries.pledge.pledge_queries import find_pledge
 from services.reporting.queries.reports.report_queries import list_reports
@@ -21,11 +23,6 @@ from services.reporting.queries.scoring.score_queries import (
     list_cross_check_teams,
 )
 from services.reporting.queries.voting.ballot_queries import list_ballots
-
-if TYPE_CHECKING:
-    from sqlalchemy import Table
-
-    from services.reporting.projections.recording.records import Record
 
 Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
 

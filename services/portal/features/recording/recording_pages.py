@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Query, Response
 
@@ -15,6 +16,7 @@ from services.portal.core.desk.represented_tasks import (
 from services.portal.core.desk.request_context import (
     ROOT,
     DeskPages,
+    DeskRequest,
 )
 from services.portal.core.desk.tasks import Task
 from services.portal.core.rendering import parameters as given
@@ -22,7 +24,7 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.features.recording.record_responses import response_tasks
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.log.timeline import TimelineEntry, timeline_entries_at_positions
 from services.reporting.projections.recording.records import read_paper_records
 from thidua.contracts.recording import (
     DisputeAnswered,
@@ -31,16 +33,10 @@ from thidua.contracts.recording import (
     RecordingGranted,
 )
 from thidua.deciding.registry import members_since
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 OVERVIEW: Final = f"{ROOT}/{{code}}/nhap-thay/{{authority}}/{{cluster}}/{{year}}"
 _GRANT_EVENTS: Final = frozenset({RecordingGranted.word(), RecordingEnded.word()})

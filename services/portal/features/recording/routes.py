@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -11,14 +11,11 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.portal.features.recording.recording_pages import recording_pages
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import Record, read_paper_records
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

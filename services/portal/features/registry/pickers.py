@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 from fastapi import APIRouter, Response
 from fastapi.responses import JSONResponse
@@ -17,13 +17,10 @@ from services.portal.features.registry.registry_tables import (
     matching_units,
 )
 from thidua.clock import local_day
-from thidua.deciding.registry import name_on
-
-if TYPE_CHECKING:
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from thidua.deciding.registry import Unit
+from thidua.deciding.registry import Unit, name_on
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 _PATH: Final = f"{ROOT}/lua-chon"
 _MAX_MATCHES: Final = 20

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
 
 from fastapi import APIRouter, Response
 
@@ -22,11 +22,9 @@ from services.portal.features.registry.registry_tables import (
 from thidua.clock import local_day
 from thidua.deciding.key_offices import units_of_office
 from thidua.deciding.registry import name_on
-
-if TYPE_CHECKING:
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 Section = Literal["don-vi", "cum", "khoa", "quy-dinh"]
 _TEMPLATES: Final[dict[Section, str]] = {

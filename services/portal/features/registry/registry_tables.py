@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from datetime import date
 from functools import lru_cache
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+from typing import Annotated, Final, NamedTuple
 
 from fastapi import Query
 
 from services.reporting.engine.name_order import name_key
-from thidua.deciding.registry import last_day_as_member, name_on
+from thidua.deciding.registry import Key, Membership, Registry, Unit, last_day_as_member, name_on
 from thidua.text import search_form
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from datetime import date
-
-    from thidua.deciding.registry import Key, Membership, Registry, Unit
 
 SearchText = Annotated[str, Query(alias="tim", max_length=100)]
 _folded: Final = lru_cache(maxsize=8192)(search_form)

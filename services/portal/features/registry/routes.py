@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from operator import attrgetter, itemgetter
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -14,17 +14,20 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
-from services.portal.core.routing import Feature
+from services.portal.core.routing import Feature, Site
 from services.portal.features.registry.pickers import autocomplete_routes
 from services.portal.features.registry.registry_pages import registry_pages
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.registry.imported_awards import list_imported_awards
+from services.reporting.projections.registry.imported_awards import (
+    ImportedAward,
+    list_imported_awards,
+)
 from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.awards.award_queries import Award, read_awards
 from services.reporting.queries.awards.title_holders import current_title_holders
 from services.reporting.queries.officers.seats import officers_by_year
 from services.reporting.queries.registry.members import (
@@ -41,11 +44,6 @@ from services.reporting.queries.registry.unit_queries import (
     unit_codes,
     unit_summaries,
 )
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
-    from services.reporting.projections.registry.imported_awards import ImportedAward
-    from services.reporting.queries.awards.award_queries import Award
 
 UNITS_PER_PAGE: Final = 100
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING
 
 from services.portal.features.movement.report_sentences import (
     describe_commendations,
@@ -26,7 +26,13 @@ from services.portal.features.scoring.documents import (
     ranking_table,
     units_with_scoring_table,
 )
-from services.portal.papers.layout.blocks import Annex, Paragraph, Subheading
+from services.portal.papers.layout.blocks import (
+    Annex,
+    Block,
+    OfficialDocument,
+    Paragraph,
+    Subheading,
+)
 from services.portal.papers.layout.body import (
     assemble_document,
     end_with_full_stop,
@@ -41,17 +47,15 @@ from services.portal.papers.layout.subjects import current_and_former_members, y
 from services.reporting.projections.conference import conferences
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.queries.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.queries.pledge.pledge_queries import (
+    Pledge,
+    find_campaign_launch,
+    find_pledge,
+)
 from services.reporting.queries.registry.body_names import DOTS
 from services.reporting.queries.reports.report_queries import submitted_reports
 from services.reporting.queries.year.board import read_progress_board
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.queries.pledge.pledge_queries import Pledge
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def build_cluster_report(data: DocumentData) -> OfficialDocument:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.movement.report_sentences import (
@@ -18,7 +19,7 @@ from services.portal.features.reports.figures import (
     PAPER_REPORT_SUMMARY,
     figure_name,
 )
-from services.portal.papers.layout.blocks import Column, Paragraph, Table
+from services.portal.papers.layout.blocks import Block, Column, OfficialDocument, Paragraph, Table
 from services.portal.papers.layout.body import (
     assemble_document,
     list_with_introduction,
@@ -34,12 +35,7 @@ from services.reporting.queries.registry.body_names import DOTS
 from services.reporting.queries.reports.report_queries import find_report, submitted_reports
 from services.reporting.queries.seasons import half_year_end
 from thidua_server.rules.pledge import target_applies
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 _HEADINGS_BY_KIND: Final = {
     "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from datetime import date
 
 from services.portal.papers.layout.subjects import YEAR
 from services.reporting.engine.projected_entry import read_batch
@@ -13,12 +14,7 @@ from services.reporting.queries.pledge.target_results import (
     reported_values,
 )
 from thidua.contracts.pledges import TargetResultReportedV2
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import date
-
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def values_until(

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
 from decimal import ROUND_HALF_UP, Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.reports.earlier_results import values_until
-from services.portal.papers.layout.blocks import Column, Paragraph, Table
+from services.portal.papers.layout.blocks import Block, Column, Paragraph, Table
 from services.portal.papers.layout.names import slug
-from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.pledge.pledge_queries import PledgeTarget, find_pledge
 from services.reporting.queries.pledge.target_results import (
     ReportedValue,
     carried_over,
@@ -21,14 +22,8 @@ from services.reporting.queries.pledge.target_results import (
 )
 from thidua.excel.wording import comparable
 from thidua_server.rules.pledge import target_applies
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from services.portal.papers.layout.blocks import Block
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.queries.pledge.counted_results import CountedResult
-    from services.reporting.queries.pledge.pledge_queries import PledgeTarget
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.queries.pledge.counted_results import CountedResult
 
 PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy."
 """The text of a recorded report without a file. Otherwise its unit would be asked for the content."""

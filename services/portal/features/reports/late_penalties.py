@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
+from decimal import Decimal
 
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from decimal import Decimal
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts.rulebook import Criterion
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.contracts.rulebook import Criterion
 
 
 def late_penalties(

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
 
-from services.portal.core.desk.request_context import ROOT
-from services.portal.core.desk.submissions import submissions_at_positions
+from services.portal.core.desk.request_context import ROOT, DeskRequest
+from services.portal.core.desk.submissions import Submission, submissions_at_positions
 from services.portal.core.rendering.elements import link
-from services.portal.core.rendering.fragments import element, join, separated
+from services.portal.core.rendering.fragments import Fragment, element, join, separated
 from services.portal.core.signing.findings import Question
 from services.portal.core.signing.report_checks import closed_cycles
 from services.reporting.projections.log.entries import timeline
 from services.reporting.queries.reports.replacements import (
+    DoubtfulReplacement,
     doubtful_replacements,
     late_withdrawals,
 )
@@ -20,16 +22,8 @@ from services.units import queries as units
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua_server.rules.points import sum_for_unit
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.submissions import Submission
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.fragments import Fragment
-    from services.reporting.projections.log.corrections import Removal
-    from services.reporting.queries.reports.replacements import DoubtfulReplacement
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.reporting.projections.log.corrections import Removal
 
 _WRONG_CLOCK: Final = (
     "Cũng có thể đồng hồ của một máy bị sai; hãy đối chiếu nội dung trước khi sửa.",

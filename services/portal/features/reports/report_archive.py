@@ -8,21 +8,17 @@ downloading them requires the user's signing key.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Collection, Iterator, Sequence
+from typing import Final
 
 from services.portal.core.field_names import event_field
-from services.portal.papers.layout.blocks import Heading, OfficialDocument, Paragraph, Title
+from services.portal.papers.layout.blocks import Block, Heading, OfficialDocument, Paragraph, Title
 from services.portal.papers.layout.packing import reproducible_zip
 from thidua.clock import parse_instant
 from thidua.text import search_form
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from services.portal.core.desk.submissions import Submission
-    from services.portal.core.rendering.formatting import Formatter
-    from services.portal.papers.layout.blocks import Block
-    from services.portal.papers.layout.provenance import Provenance
+lazy from services.portal.core.desk.submissions import Submission
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.portal.papers.layout.provenance import Provenance
 
 _MAX_STEM_LENGTH: Final = 120
 """The longest file name without extension; Windows limits a whole path to 260 characters."""

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import LogLoadingError, require_found
-from services.portal.core.routing import CYCLE_API
+from services.portal.core.routing import CYCLE_API, Site
 from services.reporting.queries.registry.unit_queries import find_unit
 from services.reporting.queries.reports.replacements import (
     doubtful_replacements,
@@ -19,11 +19,8 @@ from services.reporting.queries.reports.replacements import (
 from services.reporting.queries.reports.report_queries import (
     reports_of_all_periods,
 )
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

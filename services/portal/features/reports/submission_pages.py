@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Path, Query, Response
 from fastapi.responses import RedirectResponse
@@ -30,11 +30,9 @@ from services.reporting.projections.takedowns import (
 )
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.queries.scoring.score_queries import list_uploads_of_file, stored_hashes
-
-if TYPE_CHECKING:
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
 
 _REPORTS: Final = f"{ROOT}/bao-cao/{{authority}}/{{cluster}}/{{year}}"
 FileHash = Annotated[str, Path(pattern=r"^[0-9a-f]{64}$")]

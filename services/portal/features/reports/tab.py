@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Generator, Iterator, Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.pledges import queries as pledges
 from services.portal.core.workspace.cells import (
@@ -27,13 +28,9 @@ from thidua.contracts.rulebook import Deadlines
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
 from thidua_server.rules.joining import fell_due_before, joining_days
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator, Mapping, Sequence
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts.base import Deadline, Evidence
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.contracts.base import Deadline, Evidence
 
 _ReportData = u.ReportSubmittedV3 | u.PeriodReportedV2
 

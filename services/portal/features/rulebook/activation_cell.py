@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.signing.activation_question import ACTIVATION_FIELD, activation_question
-from services.portal.core.workspace.cells import fields
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.cells import Table, fields
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.cells import Table
-    from services.portal.core.workspace.editor import YearEditor
 
 ACTIVATION_KEY: Final = f"ky/{ACTIVATION_FIELD}"
 """Like the review's answers, it may stay in a draft after its question is gone."""

@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
-from services.portal.core.workspace.cells import format_value
-from services.portal.core.workspace.editor import AUTHORITY, OFFICER
+from services.portal.core.workspace.cells import Cell, format_value
+from services.portal.core.workspace.editor import AUTHORITY, OFFICER, YearEditor
 from services.portal.features.rulebook.set_up import BASIS_KEY, DAY_KEY
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.registry import Frame, regulation_in_force
-
-if TYPE_CHECKING:
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts.classes import ClassesAdopted
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.contracts.classes import ClassesAdopted
 
 
 class Basis:

@@ -3,23 +3,19 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, is_row_filled
-from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER
+from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
 from services.portal.papers.layout.names import slug
 from services.units import queries as units
 from thidua.contracts.classes import ClassesAdopted, UnitClass
 from thidua.deciding.rule_versions import CLASSES_REDATED_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.rulebook.basis import Basis
+lazy from services.portal.features.rulebook.basis import Basis
 
 CLASSES: Final = "xep-loai"
 """A cell's key is this, the row, and ``ten`` for the name or ``tu`` for the least total."""

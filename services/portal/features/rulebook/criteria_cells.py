@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from services.portal.core.field_names import dumped_field
 from services.portal.features.rulebook.spare_rows import spare_keys
 from thidua.contracts.rulebook import ScoringTableV5, parents
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.cells import Cell
+lazy from services.portal.core.workspace.editor import YearEditor
 
 
 class Criterion(NamedTuple):

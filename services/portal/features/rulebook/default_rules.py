@@ -8,16 +8,13 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from thidua.deciding.registry import regulation_in_force
 from thidua_server.law import in_force as law
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _SUGGESTIONS: Final = (Path(__file__).parent / "default_rules.json").read_text(encoding="utf-8")
 _LOCAL_AUTHORITY: Final = re.compile(r"\b(ubnd|ban nhân dân|tỉnh|thành phố)\b")

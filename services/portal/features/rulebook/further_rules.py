@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from functools import reduce
 from operator import getitem
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, get_args
+from typing import Any, Final, NamedTuple, get_args
 
 from services.portal.core.workspace.cells import Cell, Kind, Table, Threshold, fields
 from thidua.contracts.rulebook import TieStepV2
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.editor import YearEditor
 
 
 class Rule(NamedTuple):

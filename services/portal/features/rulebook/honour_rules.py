@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from services.portal.core.field_names import with_fields
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
 from thidua.deciding.rule_versions import STAFF_TITLES_SINCE
 from thidua_server.law.in_force import read_json_text
-
-if TYPE_CHECKING:
-    from thidua.deciding.registry import Registry
+lazy from thidua.deciding.registry import Registry
 
 
 def honour_rules_for(

@@ -7,33 +7,27 @@ software.
 
 from __future__ import annotations
 
-from datetime import date
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import date, datetime
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.desk.form_validation import input_field_specs
-from services.portal.core.forms.form_parsing import to_form_input
+from services.portal.core.forms.form_parsing import FormInput, to_form_input
 from services.portal.core.ledger.base_salary import latest_unrecorded_salary
 from services.portal.features.rulebook.honour_rules import honour_rules_for
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.registry import Registry, regulation_in_force
 from thidua.text import display_date
 from thidua.words.codes import Word
 from thidua.words.fields import PAPERS
 from thidua_server.law import in_force as law
 from thidua_server.rules.working_days import is_weekend
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-    from datetime import datetime
-
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.deciding.registry import Registry
-    from thidua_server.law.in_force import DayOff
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua_server.law.in_force import DayOff
 
 _YEARLY_FIELDS: Final = frozenset({"basis", "adopted_on", "deadlines"})
 """The fields that change every year; other fields are collapsed while they are unchanged."""

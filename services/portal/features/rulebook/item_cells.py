@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from itertools import count
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.field_names import dumped_field
-from services.portal.core.workspace.cells import Heading, Row, Table, is_row_filled
+from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
 from services.portal.features.rulebook.spare_rows import spare_keys
 from services.portal.papers.layout.names import slug
 from thidua.contracts.rulebook import AdjustmentItem, BonusItem, ScoringTableV5
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.editor import YearEditor
 
 ITEMS: Final = "muc-diem"
 _MAX_CODE_LENGTH: Final = 36

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import AskedInReview, Fact
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.rulebook.name_cells import NameCells, name_labels
 from thidua.contracts import units as u
 from thidua.deciding.registry_items import latest_membership
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from services.portal.core.workspace.editor import YearEditor
 
 _MAX_CHOICES: Final = 200
 """With more units than this, a member is added from the registry's page, which has a search box."""

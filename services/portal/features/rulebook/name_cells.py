@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.reporting.projections.log.corrections import item_events, recorded_item_key
 from thidua.contracts import units as u
-from thidua.deciding.registry import name_on
-
-if TYPE_CHECKING:
-    from services.portal.core.workspace.editor import YearEditor
-    from thidua.deciding.registry import Name
+from thidua.deciding.registry import Name, name_on
 
 
 def name_labels(year: YearEditor) -> tuple[str, str]:

@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from services.portal.core.desk.elections import is_election_ahead
 from services.portal.core.workspace.cells import Cell
-from services.portal.core.workspace.editor import AUTHORITY, SUGGESTION_PREFIX
+from services.portal.core.workspace.editor import AUTHORITY, SUGGESTION_PREFIX, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.seat_cells import SeatCells, is_voted_again, named_unit
 from services.portal.features.rulebook.set_up import RECORDER_KEY, seat_key
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
 from thidua.words.codes import Word
 from thidua_server.rules.seats import Seat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.rulebook.basis import Basis
-
+lazy from services.portal.features.rulebook.basis import Basis
 
 _END_GRANT_KEY: Final = "lanh-dao/thoi-nhap-thay"
 _SAME_UNIT: Final = Word(

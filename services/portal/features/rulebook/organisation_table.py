@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import Any, Final, get_args
 
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Kind, Table, fields
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.default_rules import default_regulation, likely_template
 from services.portal.features.rulebook.title_cells import is_title_removed
@@ -22,13 +23,8 @@ from thidua.text import display_date
 from thidua.words.codes import Word
 from thidua.words.years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YEAR_KINDS, YearKind
 from thidua_server.law import in_force as law
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.rulebook.basis import Basis
-    from thidua.words.terms import Terms
+lazy from services.portal.features.rulebook.basis import Basis
+lazy from thidua.words.terms import Terms
 
 _TEMPLATE: Final = "quy-che/mau"
 _TERMS: Final = frozenset({"kind_vi", "chair_vi", "deputy_vi"})

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, timedelta
 from decimal import Decimal
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple, get_args
+from typing import Any, NamedTuple, get_args
 
 from services.portal.core.field_names import dumped_field
 from services.portal.core.signing.findings import Question
@@ -19,7 +20,7 @@ from services.portal.core.workspace.cells import (
     fields,
     format_value,
 )
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import AskedInReview, Fact
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.rulebook.default_rules import default_regulation
@@ -30,12 +31,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import DeadlineName, TitleV2
 from thidua_server.law import in_force as law
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.rulebook.basis import Basis
+lazy from services.portal.features.rulebook.basis import Basis
 
 
 class _Title(NamedTuple):

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import APIRouter
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
-from services.portal.core.routing import CYCLE_API, Feature, require_version
+from services.portal.core.routing import CYCLE_API, Feature, Site, require_version
 from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

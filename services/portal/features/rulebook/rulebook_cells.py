@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from decimal import Decimal
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import KEEPS_RULEBOOK_KEY
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Kind, Threshold, format_value
-from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
+from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.criteria_cells import CriteriaCells
 from services.portal.features.rulebook.default_rules import default_questions, default_rulebook
@@ -27,12 +28,7 @@ from thidua.contracts.rulebook import Question, ScoringTableV5
 from thidua.refusals import Code
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.rulebook.basis import Basis
+lazy from services.portal.features.rulebook.basis import Basis
 
 IMPORTED_TABLE: Final = "quy-che/bang-diem"
 """The cell that holds an imported scoring table: the JSON of a ``ScoringTableV5``. Keys below ``tieu-chi/`` edit its rows."""

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.portal.core.forms.thresholds import format_proportion
-
-if TYPE_CHECKING:
-    from services.portal.core.rendering.formatting import Formatter
-    from thidua.contracts.rulebook import Question
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from thidua.contracts.rulebook import Question
 
 
 def describe_threshold(question: Question, formatter: Formatter) -> str:

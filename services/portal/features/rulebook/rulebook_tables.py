@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from services.portal.core.workspace.cells import (
     Cell,
@@ -16,12 +16,8 @@ from services.portal.core.workspace.cells import (
 )
 from services.portal.features.rulebook.further_rules import folded_table
 from services.portal.features.rulebook.stated_rules import question_names, stated_rulebook
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.rulebook.rulebook_cells import RulebookCells
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.features.rulebook.rulebook_cells import RulebookCells
 
 
 def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table]:

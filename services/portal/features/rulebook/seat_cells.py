@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, assert_never
+from collections.abc import Iterator
+from datetime import date
+from typing import Final, assert_never
 
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.set_up import seat_key
 from thidua.contracts import ballots as b
 from thidua.deciding.rule_versions import DEPUTY_PROMOTED_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import date
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.features.rulebook.basis import Basis
-    from thidua_server.rules.seats import Seat
+lazy from services.portal.core.workspace.cells import Cell
+lazy from services.portal.features.rulebook.basis import Basis
+lazy from thidua_server.rules.seats import Seat
 
 MISTAKE: Final = "ghi-nham"
 CHANGE: Final = "thay-doi"

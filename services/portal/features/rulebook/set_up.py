@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.desk.task_cells import KEEPS_RULEBOOK_KEY
 from services.portal.core.workspace.draft import Change
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.cells import Cell
+lazy from services.portal.core.workspace.editor import YearEditor
 
 BASIS_KEY: Final = "quy-che/can-cu"
 DAY_KEY: Final = "quy-che/ngay"

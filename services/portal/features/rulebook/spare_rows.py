@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.editor import YearEditor
 
 _BLANK_ROWS: Final = 2
 

@@ -2,27 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import TYPE_CHECKING, get_args
+from collections.abc import Iterable, Iterator
+from decimal import Decimal
+from typing import get_args
 
 from services.portal.core.workspace.cells import Cell, Row, Table, Threshold, format_value
-from thidua.contracts.rulebook import DeadlineName
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from decimal import Decimal
-
-    from services.portal.core.workspace.editor import YearEditor
-    from thidua.contracts.rulebook import (
-        Band,
-        CriterionV3,
-        Ladder,
-        Question,
-        Requirements,
-        ScoringTableV5,
-        TitleV3,
-    )
-    from thidua.contracts.units import RegulationIssuedV4, RulebookAdoptedV5
+from thidua.contracts.rulebook import (
+    Band,
+    CriterionV3,
+    DeadlineName,
+    Ladder,
+    Question,
+    Requirements,
+    ScoringTableV5,
+    TitleV3,
+)
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from thidua.contracts.units import RegulationIssuedV4, RulebookAdoptedV5
 
 _Statement = tuple[str, Iterable[str]]
 """What a rule is about, and its sentences."""

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.workspace.cells import fields
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.tabs import Part, Tab
 from services.portal.features.rulebook.activation_cell import ActivationCell
@@ -20,12 +21,7 @@ from services.portal.features.rulebook.rulebook_cells import RulebookCells
 from services.portal.features.rulebook.rulebook_tables import rulebook_tables
 from thidua.contracts import units as u
 from thidua_server.law import in_force as law
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 
 def _parts(year: YearEditor) -> Iterator[Part]:

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from math import ceil
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from pydantic_core import to_json
 
 from services.portal.core.signing.batch_plan import MAX_PAYLOAD_BYTES
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _MOST_BYTES: Final = MAX_PAYLOAD_BYTES - 3_000
 """The rest is for the rules of voting and of ties, the source document and a correction's reason."""

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.portal.core.field_names import dumped_field
-from services.portal.core.workspace.cells import Heading, Row, Table
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.cells import Cell, Heading, Row, Table
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.features.rulebook.spare_rows import spare_keys
 from services.portal.papers.layout.names import slug
 from services.reporting.queries.registry.body_names import SHORT_BLANK
@@ -15,12 +16,6 @@ from services.reporting.queries.rulebook.issuers import THE_AUTHORITY, find_issu
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding.same_name import is_same_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
 
 _MAX_CODE_LENGTH: Final = 44
 

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable
+from datetime import datetime
+from typing import NamedTuple
 
 from services.portal.core.ledger.dry_run import try_event
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from services.portal.core.ledger.ledger import Ledger
-    from thidua.contracts import Event
-    from thidua.deciding import Refused
+lazy from services.portal.core.ledger.ledger import Ledger
+lazy from thidua.contracts import Event
+lazy from thidua.deciding import Refused
 
 
 class ScoringClosurePreview(NamedTuple):

@@ -6,23 +6,18 @@ The event lists only the criteria whose points change, so a row that the checker
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-from services.portal.core.desk.submissions import current_reports
+from services.portal.core.desk.submissions import Submission, current_reports
 from services.portal.core.field_names import dumped_field
-from services.portal.core.forms.form_parsing import row_keys
+from services.portal.core.forms.form_parsing import FormInput, row_keys
 from services.reporting.queries.reports.report_queries import submitted_reports
 from services.reporting.queries.scoring.score_queries import find_self_score_sheet
-from thidua.contracts.rulebook import parents
+from thidua.contracts.rulebook import CriterionV3, parents
 from thidua.contracts.units import CrossCheckRecordedV3, MarkV3
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.submissions import Submission
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from thidua.contracts.rulebook import CriterionV3
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
 
 _TABLE: Final = "findings"
 

@@ -3,15 +3,23 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator
 from dataclasses import replace
 from decimal import Decimal
 from itertools import groupby
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.field_names import with_fields
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
-from services.portal.papers.layout.blocks import Column, Heading, Paragraph, Signature, Table
+from services.portal.papers.layout.blocks import (
+    Column,
+    Heading,
+    OfficialDocument,
+    Paragraph,
+    Signature,
+    Table,
+)
 from services.portal.papers.layout.body import assemble_document, typed_paragraphs
 from services.portal.papers.layout.dates import format_date, format_period
 from services.portal.papers.layout.names import join_names
@@ -25,11 +33,14 @@ from services.portal.papers.layout.signatures import (
 from services.portal.papers.layout.subjects import year_subject_if
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import (
+    RankedUnit,
+    Ranking,
     find_ranking,
     ranking_history,
     ranking_versions,
 )
 from services.reporting.queries.scoring.score_queries import (
+    Scores,
     find_self_score_sheet,
     has_agreed_scores,
     list_adjustments,
@@ -41,19 +52,11 @@ from services.reporting.queries.scoring.score_queries import (
 )
 from services.reporting.queries.scoring.self_scores import read_self_scores
 from services.reporting.queries.scoring.total_parts import parts_beside_reasons
-from thidua.contracts.rulebook import parents
+from thidua.contracts.rulebook import CriterionV3, ScoringTableV5, parents
 from thidua.deciding.rule_versions import PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE
 from thidua_server.rules.exemption_text import describe_exemption
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.engine.rows import Row
-    from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-    from services.reporting.queries.scoring.score_queries import Scores
-    from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.engine.rows import Row
 
 _POINT_COLUMNS: Final = {
     "self_score": Column("Tự chấm", 17, figures=True),

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.projections.scoring.ranking_reasons import original_exemptions
 from services.reporting.queries.scoring.score_queries import read_exemptions
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.scoring.ranking import Ranking
-    from thidua_server.rules.points import Exemption
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.projections.scoring.ranking import Ranking
+lazy from thidua_server.rules.points import Exemption
 
 
 def exemptions_of_ranking(read: ReadSnapshot, ranking: Ranking | None) -> list[Exemption]:

@@ -2,30 +2,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cache, partial
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 from services.portal.features.scoring.protests import protest_tasks
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import paper_records_at_positions
 from services.reporting.queries.registry.members import read_leaving_days
 from services.reporting.queries.scoring.score_queries import (
+    ScoredCriterion,
+    Scores,
     computed_changes,
     read_reporting,
     read_unit_scores,
 )
 from thidua_server.rules.points import deadline_of_report
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.portal.core.desk.tasks import Task
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.scoring.score_queries import ScoredCriterion, Scores
-    from thidua.contracts.rulebook import ScoringTableV5
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts.rulebook import ScoringTableV5
 
 _GROUNDS_BEFORE_PROTESTS: Final = frozenset({"cross-check", "agreed", "correction", "review"})
 

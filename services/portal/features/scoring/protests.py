@@ -2,22 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from services.portal.core.field_names import dumped_event_field
-from services.reporting.queries.scoring.score_queries import ScoredCriterion, read_unit_scores
+from services.reporting.queries.scoring.score_queries import (
+    ScoredCriterion,
+    Scores,
+    read_unit_scores,
+)
 from thidua.contracts.base import format_points
 from thidua.contracts.scoring import AdjustmentProtested
-from thidua.contracts.units import ScoreProtestedV3
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from services.portal.core.desk.tasks import Task
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.scoring.score_queries import Scores
-    from thidua.contracts.units import RulebookAdoptedV5
+from thidua.contracts.units import RulebookAdoptedV5, ScoreProtestedV3
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class ContestableScore(NamedTuple):

@@ -7,15 +7,13 @@ a dot for each unit on a labelled axis that spans only the scores.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from itertools import count
 from math import ceil, floor
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.reporting.projections.scoring.ranking import RankedUnit
+lazy from services.reporting.projections.scoring.ranking import RankedUnit
 
 _MAX_INTERVALS: Final = 5
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 from services.portal.core.signing.exemption_checks import exemption_sentence
 from services.portal.core.signing.findings import Question
@@ -18,11 +18,7 @@ from services.portal.core.workspace.cells import (
 from services.units import queries as units
 from thidua.contracts import units as u
 from thidua.deciding.steps import step_key
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.editor import YearEditor
 
 
 def ranking_effects(year: YearEditor) -> Iterator[Table | Question]:

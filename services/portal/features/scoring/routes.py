@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from decimal import Decimal
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -13,7 +13,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, require_version
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site, require_version
 from services.portal.core.signing.exemption_checks import exemption_sentence
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
 from services.portal.features.scoring.ranking_chart import ranking_chart
@@ -42,9 +42,6 @@ from thidua.contracts import wire_names
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import RankingConsolidatedV3
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

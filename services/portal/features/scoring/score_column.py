@@ -2,28 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from decimal import Decimal
+from typing import Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
 from services.portal.core.workspace.assumed_dates import with_deadline
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
-from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
+from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER, YearEditor
 from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.words.codes import Word
 from thidua_server.rules.points import is_measured
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from decimal import Decimal
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
-    from thidua.contracts import EventData
-    from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.contracts import EventData
+lazy from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 
 OWN, AGREED = "tu-cham", "cum-cham"
 """A cell's key is one of these, the unit, and the code of a criterion or the name of a bonus or penalty."""

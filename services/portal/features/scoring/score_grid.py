@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from decimal import Decimal
 from functools import partial
 from itertools import takewhile
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.desk.tasks import available_tasks
@@ -37,17 +38,12 @@ from services.reporting.queries.scoring.total_parts import (
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import parents
+from thidua.contracts.rulebook import CriterionV3, ScoringTableV5, parents
 from thidua.deciding.offers import hypothetical_event
 from thidua_server.rules.points import is_measured, points_of, sum_for_unit
+lazy from services.portal.core.workspace.editor import YearEditor
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from services.portal.core.workspace.editor import YearEditor
-    from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
-
-    _PartsByUnit = Mapping[str, tuple[list[TotalPart], list[TotalPart]]]
+type _PartsByUnit = Mapping[str, tuple[list[TotalPart], list[TotalPart]]]
 
 EVERY_COLUMN: Final = "tat-ca"
 """The choice of unit that shows the self-score columns even while they are empty."""

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterator
 from functools import partial
 from statistics import mode
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.signing.findings import Information
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields
-from services.portal.core.workspace.editor import AUTHORITY, OFFICER
+from services.portal.core.workspace.editor import AUTHORITY, OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
-from services.portal.core.workspace.tabs import Link, Part, Tab
+from services.portal.core.workspace.tabs import Link, Note, Part, Tab
 from services.portal.features.scoring.ranking_effects import class_effects, ranking_effects
 from services.portal.features.scoring.score_column import Adjustment, AdjustmentRow, ScoreColumn
 from services.portal.features.scoring.score_grid import (
@@ -26,14 +27,8 @@ from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.recorded import RecordedItem
-    from services.portal.core.workspace.tabs import Note
-    from thidua.contracts.rulebook import ScoringTableV5
+lazy from services.portal.core.workspace.recorded import RecordedItem
+lazy from thidua.contracts.rulebook import ScoringTableV5
 
 SCORED_ON, CLOSED_ON = "diem/ngay-cham", "diem/ngay-chot"
 

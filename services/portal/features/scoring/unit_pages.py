@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from math import ceil
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.workspace.cells import Page
-from services.portal.core.workspace.editor import EVERY_PAGE
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.portal.core.workspace.editor import YearEditor
+from services.portal.core.workspace.editor import EVERY_PAGE, YearEditor
 
 _MOST_IN_ONE_TABLE: Final = 20
 _MOST_PER_PAGE: Final = 8

@@ -3,22 +3,29 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+from typing import Annotated, Final, NamedTuple
 
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.features.help.guide_files import find_sections
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, available_documents
-from services.reporting.engine.search_tokens import contains_phrase, parse_query, tokenise
+from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, DocumentKind, available_documents
+from services.reporting.engine.search_tokens import (
+    SearchQuery,
+    contains_phrase,
+    parse_query,
+    tokenise,
+)
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.queries.log.search_queries import (
+    FoundEntries,
     find_clusters,
     find_entries,
     find_units,
@@ -28,17 +35,10 @@ from services.reporting.queries.registry.members import list_clusters_of_unit
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.routing import Site
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.portal.papers.pages.catalogue import DocumentKind
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.search_tokens import SearchQuery
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.log.search_queries import FoundEntries
+lazy from services.portal.core.routing import Site
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 PATH: Final = "/tim"
 MAX_QUERY_LENGTH: Final = 200

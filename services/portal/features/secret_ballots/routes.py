@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Query
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
-from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.secret_ballots.trustee_page import trustee_pages
 from services.reporting.queries.secret_ballots.secret_queries import (
     SecretElection,
@@ -26,9 +26,6 @@ from services.reporting.queries.secret_ballots.tracker_search import (
     find_tracker,
     parse_tracker_prefix,
 )
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 
 def _api(site: Site) -> APIRouter:

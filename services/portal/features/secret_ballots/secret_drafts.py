@@ -3,27 +3,22 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.form_validation import input_field_specs
-from services.portal.core.forms.form_parsing import FieldError, to_form_input
-from services.reporting.projections.conference.conferences import list_conferences
+from services.portal.core.forms.form_parsing import FieldError, FormInput, to_form_input
+from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.nominations import list_eligibility_results
 from services.reporting.queries.voting.ballot_queries import list_nominations
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.credentials import draw_base58
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.conference.conferences import Conference
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 ELECTION_DRAFTED: Final = s.ElectionDrafted.word()
 _UUID_LENGTH: Final = 14

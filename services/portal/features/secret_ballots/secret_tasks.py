@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.ballots import queries as ballots
-from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.features.secret_ballots.trustee_page import ballot_title, trustee_path
 from services.reporting.queries.secret_ballots.secret_queries import cycles_with_secret_ballots
 from thidua.clock import local_day
 from thidua.deciding.duties import subjects_of
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from thidua.contracts.secret_ballots import ElectionDrafted
+lazy from thidua.contracts.secret_ballots import ElectionDrafted
 
 _LABELS: Final[dict[ballots.Duty, tuple[str, str]]] = {
     "keys": ("Tạo khóa kiểm phiếu", "Make the ballot's key"),

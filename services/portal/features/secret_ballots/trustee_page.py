@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse
 
 from services.ballots import queries as ballots
-from services.portal.core.desk.request_context import ROOT, DeskPages
+from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.reporting.queries.secret_ballots.secret_queries import (
+    SecretElection,
+    TrusteeShare,
     find_secret_election,
     list_key_generation_messages,
 )
@@ -21,17 +23,10 @@ from thidua.contracts.secret_ballots import KeyShareDestroyed
 from thidua.contracts.subject import parse_subject
 from thidua.refusals import Code
 from thidua.voting.setup import label
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.formatting import Formatter
-    from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.queries.secret_ballots.secret_queries import (
-        SecretElection,
-        TrusteeShare,
-    )
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.portal.core.rendering.renderer import Renderer
 
 
 class _Seat(NamedTuple):

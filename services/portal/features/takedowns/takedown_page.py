@@ -4,31 +4,33 @@ from __future__ import annotations
 
 import asyncio
 import unicodedata
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from fastapi import APIRouter, Request, Response
 from pydantic import TypeAdapter, ValidationError
 
-from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import (
+    BACK_TO_FORM_FIELD,
+    ROOT,
+    DeskPages,
+    DeskRequest,
+    read_form,
+)
 from services.portal.core.desk.submissions import submissions_at_positions
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
-from services.reporting.projections.log.timeline import find_timeline_entry
+from services.reporting.projections.log.timeline import TimelineEntry, find_timeline_entry
 from thidua.contracts import units as u
 from thidua.contracts.base import Reason
 from thidua.contracts.remedies import identifying_fields
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.projections.log.timeline import TimelineEntry
-    from thidua.contracts import EventData
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from thidua.contracts import EventData
 
 _REASON: Final[TypeAdapter[str]] = TypeAdapter(Reason)
 

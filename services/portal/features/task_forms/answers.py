@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
-from services.portal.core.desk.submissions import submissions_at_positions
+from services.portal.core.desk.submissions import Submission, submissions_at_positions
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import find_timeline_entry
-from thidua.contracts import wire_names
+from thidua.contracts import EventData, wire_names
 from thidua.contracts.declared import ABOUT
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.submissions import Submission
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import LiveLedger
-    from thidua.contracts import EventData
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.ledger.ledger import LiveLedger
 
 
 def submissions_that_task_responds_to(

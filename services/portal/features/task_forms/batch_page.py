@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Annotated, Final
+from collections.abc import Collection
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Path, Request, Response
 from fastapi.responses import HTMLResponse
@@ -16,33 +17,27 @@ from services.portal.core.desk.request_context import (
     ROOT,
     SANDBOX_TIME,
     DeskPages,
+    DeskRequest,
     read_form,
     submission_time,
 )
-from services.portal.core.forms.form_parsing import FieldError, format_input
+from services.portal.core.forms.form_parsing import FieldError, FormInput, format_input
 from services.portal.core.forms.forms import FormBuilder, iter_field_labels
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.activation_question import ACTIVATION_FIELD
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import event_title, render_batch_review
-from services.portal.core.signing.batches import add_tasks, find_batch
+from services.portal.core.signing.batches import Batch, add_tasks, find_batch
 from services.portal.core.signing.law_in_force import add_preceding_events, question_of_form
 from services.portal.features.task_forms.batch_rows import describe_task, owed_tasks
 from services.portal.features.task_forms.review_page import confirm_form_suggestions
 from thidua.clock import format_instant
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.core.signing.batches import Batch
-    from thidua.deciding import Refused
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from thidua.deciding import Refused
 
 PATH: Final = "/{code}/cung-luc/{group}"
 SELECTION_FIELD: Final = "viec"

@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.ledger.base_salary import unrecorded_salary
-from services.portal.core.signing.batches import is_owed, tasks_that_would_be_accepted
+from services.portal.core.signing.batches import Batch, is_owed, tasks_that_would_be_accepted
 from services.portal.features.home.idle_chores import chore_of, idle_chores
 from services.reporting.queries.awards.progress_queries import read_award_progress
 from thidua.clock import local_day
 from thidua.contracts.ballots import AwardDecidedV2
 from thidua.contracts.units import CycleOpened
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.signing.batches import Batch
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.tasks import Task
 
 
 class BatchRow(NamedTuple):

@@ -6,14 +6,25 @@ A task's name is a hash of its fixed fields, so it changes with a new rulebook a
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Final
 
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.desk.initial_values import initial_input
-from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, DRAFT_FIELD, SANDBOX_TIME
-from services.portal.core.desk.tasks import task_name
+from services.portal.core.desk.request_context import (
+    BACK_TO_FORM_FIELD,
+    DRAFT_FIELD,
+    SANDBOX_TIME,
+    DeskRequest,
+)
+from services.portal.core.desk.tasks import Task, task_name
 from services.portal.core.forms.draft_changes import PREVIOUS_INPUT_FIELD
-from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, file_names, row_keys
+from services.portal.core.forms.form_parsing import (
+    PENDING_FILE_PREFIX,
+    FormInput,
+    file_names,
+    row_keys,
+)
 from services.portal.core.signing.activation_question import ACTIVATION_FIELD
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
 from services.reporting.projections.rulebook.rules import find_rulebook
@@ -21,15 +32,8 @@ from thidua.contracts import EventData
 from thidua.contracts.pledges import PledgeDraftedV3
 from thidua.contracts.units import RulebookAdoptedV5
 from thidua.words.fields import field_words
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.rendering.formatting import Formatter
+lazy from services.portal.core.forms.field_specs import FieldSpec
+lazy from services.portal.core.rendering.formatting import Formatter
 
 LEFTOVERS_FIELD: Final = "con-lai"
 """The form field that carries the labelled texts that no longer fit, until the user discards them."""

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Annotated, Final
+from datetime import datetime
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Path, Query, Request, Response
 from fastapi.responses import RedirectResponse
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.form_validation import (
+    FormResult,
     field_of_refusal,
     input_field_specs,
     validate_form,
@@ -93,15 +95,10 @@ from thidua.contracts.ballots import (
 )
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from datetime import datetime
-
-    from services.portal.core.desk.form_validation import FormResult
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from thidua.deciding import Refused
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from thidua.deciding import Refused
 
 VOTES: Final = frozenset({VoteCast.word(), VoteCorrected.word(), WrittenOpinionReceived.word()})
 

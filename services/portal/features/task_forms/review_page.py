@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from datetime import date
-from typing import TYPE_CHECKING, Final
+from datetime import date, datetime
+from typing import Final
+
+lazy from fastapi import Response
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.form_validation import (
     CORRECTION,
+    FormResult,
     input_field_specs,
 )
 from services.portal.core.desk.initial_values import initial_input, restates_record
@@ -65,14 +69,6 @@ from thidua.contracts.units import UnitRegisteredV2
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words.events import event_name
 from thidua.words.fields import FieldWords
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from datetime import datetime
-
-    from fastapi import Response
-
-    from services.portal.core.desk.form_validation import FormResult
 
 _NEXT_TASKS_SHOWN: Final = 3
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from services.portal.papers.layout.meetings import held_at
 from services.reporting.projections.conference.attendance import (
@@ -35,11 +35,9 @@ from services.reporting.queries.voting.ballot_queries import (
 )
 from services.reporting.queries.voting.slips import SlipCount, count_registered, count_slips
 from thidua.clock import LOCAL, parse_instant
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

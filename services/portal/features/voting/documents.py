@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable
+from typing import Final
 
 from services.portal.features.voting.counting_minutes import (
+    CountingMinutes,
+    KeyHolder,
+    NomineeLine,
+    SecretBox,
+    WrittenOpinion,
     ballot_time,
     build_counting_minutes,
     describe_slips_issued,
@@ -40,20 +46,9 @@ from services.reporting.queries.secret_ballots.share_keepers import share_keeper
 from services.reporting.queries.voting.ballot_queries import ballot_summaries
 from services.reporting.queries.voting.conclusion import describe_ballot_outcome
 from thidua.clock import parse_instant
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.features.voting.counting_minutes import (
-        CountingMinutes,
-        KeyHolder,
-        NomineeLine,
-        SecretBox,
-        WrittenOpinion,
-    )
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.conference.conferences import Conference
-    from services.reporting.queries.voting.slips import SlipCount
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.projections.conference.conferences import Conference
+lazy from services.reporting.queries.voting.slips import SlipCount
 
 _TEXT_WIDTH_MM: Final = 160
 """The text width between the margins, in millimetres."""

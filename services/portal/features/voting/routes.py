@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
@@ -14,7 +14,7 @@ from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.leadership import leadership_context
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.portal.features.voting.counting_minutes import (
     CountingMinutes,
     build_counting_minutes,
@@ -39,9 +39,6 @@ from services.reporting.queries.voting.ballot_queries import (
     list_nominations,
 )
 from services.reporting.queries.voting.slips import count_slips
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 _MAX_QUERY_LENGTH: Final = 200
 

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from services.portal.core.signing.findings import Information
 from services.portal.core.workspace.cells import fields
-from services.portal.core.workspace.editor import AUTHORITY
+from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.tabs import Part, Tab
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
 
 
 def _parts(year: YearEditor) -> Iterator[Part]:

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from services.portal.core.signing.findings import Question
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.cells import Cell, Table
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.tabs import PlannedYear
+lazy from services.portal.core.workspace.cells import Cell, Table
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.tabs import PlannedYear
 
 
 class OpenedTask(NamedTuple):

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Information, Question
@@ -13,13 +14,9 @@ from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import service_of
 from thidua.deciding.rule_versions import RESULTS_RECOUNTED_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.planner import Planner
-    from thidua.contracts import units as u
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.core.workspace.planner import Planner
+lazy from thidua.contracts import units as u
 
 _QUOTED_DATES: Final = ("dang-ky/", "ky-giao-uoc/")
 """The cells whose dates the findings on eligibility quote."""

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.portal.core.signing.batch_review import event_title
-
-if TYPE_CHECKING:
-    from services.portal.core.workspace.tabs import PlannedYear
-    from thidua.contracts.base import Evidence
+lazy from services.portal.core.workspace.tabs import PlannedYear
+lazy from thidua.contracts.base import Evidence
 
 
 class PlannedItem(NamedTuple):

@@ -4,33 +4,27 @@ from __future__ import annotations
 
 import json
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from fastapi.responses import JSONResponse
+lazy from fastapi import Response
 
 from services.portal.core.desk.task_cells import TASK_PARAMETER
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
 from services.portal.core.signing.findings import Finding, Information
 from services.portal.core.signing.review_checks import review_findings
-from services.portal.core.workspace.cells import Table
+from services.portal.core.workspace.cells import Cell, Table
 from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
-from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY
-from services.portal.core.workspace.tabs import Link
+from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY, YearEditor
+from services.portal.core.workspace.tabs import Link, PlannedYear
 from services.portal.features.reports.replacement_notices import replacement_questions
 from services.portal.features.workspace.planned_items import PlannedItem, planned_items
 from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
 from services.portal.features.year.unfinished_work import closing_questions
 from services.reporting.queries.filed_papers import list_filed_papers
-
-if TYPE_CHECKING:
-    from fastapi import Response
-
-    from services.portal.core.desk.request_context import DeskPages
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.core.workspace.tabs import PlannedYear
-    from services.portal.features.workspace.opened_task import OpenedTask
+lazy from services.portal.core.desk.request_context import DeskPages
+lazy from services.portal.features.workspace.opened_task import OpenedTask
 
 
 class _Assumption(NamedTuple):

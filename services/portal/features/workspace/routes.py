@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from urllib.parse import urlencode
 
 from fastapi import APIRouter, Request, Response
@@ -23,7 +24,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_route import TABLE_PARAMETER, PageRoute
-from services.portal.core.routing import CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_PAGE, Feature, Site
 from services.portal.core.workspace.draft import DRAFT_FIELD, Draft, parse_draft
 from services.portal.core.workspace.editor import (
     EVERY_PAGE,
@@ -52,16 +53,11 @@ from services.portal.features.workspace.tab_downloads import TabDownload
 from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
 from services.reporting.queries.filed_papers import outdated_results_and_papers
 from thidua.clock import WallClock, local_day
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.core.routing import Site
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 TABS: Final = (
     rules.TAB,

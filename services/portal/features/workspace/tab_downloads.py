@@ -5,14 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 from services.portal.core.rendering.downloads import FileTable, file_text, file_value
 from services.portal.core.rendering.fragments import LINE_BREAK, figure, join, separated
-
-if TYPE_CHECKING:
-    from services.portal.core.workspace.cells import Cell, Row, Table
-    from services.reporting.queries import spreadsheets
+lazy from services.portal.core.workspace.cells import Cell, Row, Table
+lazy from services.reporting.queries import spreadsheets
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from textwrap import shorten
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.core.workspace.cells import YES, format_value
+from services.portal.core.workspace.cells import YES, Cell, format_value
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import TYPING_ERROR_KEY, YearEditor
 from services.portal.core.workspace.planner import Planner
@@ -16,11 +17,6 @@ from services.portal.core.workspace.tabs import PlannedYear, Tab, plan_year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV3
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.core.workspace.cells import Cell
 
 FILED_RIGHT_KEY: Final = "ky/ban-nop-dung"
 """The key of the statement that the filed papers have the right values."""

@@ -2,14 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from services.portal.core.rendering.fragments import element, join, separated
-
-if TYPE_CHECKING:
-    from services.portal.core.rendering.formatting import Formatter
-    from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.queries.progress import Board, PendingStep
+from services.portal.core.rendering.fragments import Fragment, Part, element, join, separated
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.reporting.queries.progress import Board, PendingStep
 
 
 def outstanding_steps(s: Formatter, board: Board) -> Fragment:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
@@ -14,7 +14,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.leadership import leadership_context
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.portal.features.dossiers.routes import missing_documents_by_unit
 from services.portal.features.scoring.point_changes import reasons_of_former_member
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
@@ -47,9 +47,6 @@ from services.reporting.queries.unused_steps import is_unsent_report, unused_ste
 from services.reporting.queries.voting.ballot_queries import list_ballots
 from services.reporting.queries.year.board import read_progress_board
 from services.reporting.queries.year.milestones import Milestone, list_milestones
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 RECENT_EVENTS_SHOWN = 10
 

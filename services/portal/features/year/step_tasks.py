@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.field_names import dumped_event_field
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.core.desk.tasks import Task
-    from services.reporting.queries.progress import BoardRow, Cell
+lazy from services.portal.core.desk.tasks import Task
+lazy from services.reporting.queries.progress import BoardRow, Cell
 
 _EVENT_BY_STEP: Final = {
     "registration": (u.ParticipationRegistered.word(), None),

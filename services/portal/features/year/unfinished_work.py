@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
@@ -15,11 +16,7 @@ from services.reporting.queries.year.board import read_progress_board
 from services.reporting.queries.year.milestones import list_milestones
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleClosed
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.request_context import DeskRequest
 
 
 def closing_questions(

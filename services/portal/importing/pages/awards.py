@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
+from datetime import date
 from itertools import dropwhile
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.importing.pages import units
-from services.portal.importing.tables.account import BY_USER, REMARK
+from services.portal.importing.tables.account import BY_USER, REMARK, Account, RecordField
 from services.portal.importing.tables.answers import (
     HEADING,
     IGNORE,
@@ -36,7 +38,7 @@ from services.portal.importing.tables.prose import (
     is_label,
     is_letterhead_or_signature,
 )
-from services.portal.importing.tables.tables import LEAVE_OUT, Row, counts_for_each
+from services.portal.importing.tables.tables import LEAVE_OUT, Row, Table, counts_for_each
 from services.portal.importing.tables.ticks import TICK_OR_BOX, is_ticked
 from services.portal.importing.tables.titles import (
     PLANNED,
@@ -49,14 +51,7 @@ from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from datetime import date
-
-    from services.portal.importing.tables.account import Account, RecordField
-    from services.portal.importing.tables.tables import Table
-    from thidua.deciding.registry import Registry
+lazy from thidua.deciding.registry import Registry
 
 YEAR: Final = ColumnSpec(
     "year",

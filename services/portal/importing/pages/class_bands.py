@@ -3,23 +3,19 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from decimal import Decimal
 from itertools import count, pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.workspace.cells import format_value
 from services.portal.features.rulebook.class_cells import CLASSES
-from services.portal.importing.tables.account import SIGNATURE, TITLE
+from services.portal.importing.tables.account import SIGNATURE, TITLE, Account
 from services.units import queries as units
 from thidua.contracts.classes import UnitClass
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.core.workspace.editor import YearEditor
-    from services.portal.importing.pages.preview import DraftChange
-    from services.portal.importing.tables.account import Account
+lazy from services.portal.core.workspace.editor import YearEditor
+lazy from services.portal.importing.pages.preview import DraftChange
 
 _CLAUSE_END: Final = re.compile(r"[;\n]|[.,](?!\d)")
 _INTRODUCTION: Final = re.compile(

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from decimal import Decimal
 from functools import cached_property, partial
 from itertools import accumulate, pairwise
 from textwrap import shorten
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 from pydantic import ValidationError
 
@@ -24,34 +25,32 @@ from services.portal.importing.pages.outline import (
     MINUS,
     NAME,
     CriteriaOutline,
+    Item,
     describe_extras,
     is_caption,
     kind_of,
     settle_group_column,
 )
-from services.portal.importing.tables.account import BY_USER, CHECKED
+from services.portal.importing.tables.account import BY_USER, CHECKED, Account
 from services.portal.importing.tables.answers import IGNORE, digest
-from services.portal.importing.tables.cells import CellError, Problem, format_number, is_none_mark
+from services.portal.importing.tables.cells import (
+    Cell,
+    CellError,
+    Problem,
+    format_number,
+    is_none_mark,
+)
 from services.portal.importing.tables.column_splits import split_columns
 from services.portal.importing.tables.finding import find_tables
 from services.portal.importing.tables.headers import ignored_columns
 from services.portal.importing.tables.heading_fields import fill_from_headings, offer_heading_fields
-from services.portal.importing.tables.numbering import BULLET, HEADING
-from services.portal.importing.tables.tables import LEAVE_OUT, is_sheet
+from services.portal.importing.tables.numbering import BULLET, HEADING, Node
+from services.portal.importing.tables.tables import LEAVE_OUT, Table, is_sheet
 from thidua.client.validation import FormFault, faults_in
 from thidua.contracts.rulebook import AdjustmentItem, CriterionV3, parents
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from services.portal.importing.pages.outline import Item
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.captions import Caption
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.numbering import Node
-    from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.tables.captions import Caption
 
 OWN_WORDS: Final = "tu cham, diem tu cham, don vi tu cham, dv cham, tu danh gia, diem tu danh gia, tu nhan, tu de xuat"
 AGREED_WORDS: Final = (

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import io
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from services.portal.importing.pages.preview import ImportKind
+lazy from services.portal.importing.pages.preview import ImportKind
 
 _WIDTH: Final = 28
 

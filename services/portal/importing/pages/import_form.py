@@ -5,24 +5,19 @@ from __future__ import annotations
 import unicodedata
 import zlib
 from base64 import urlsafe_b64decode, urlsafe_b64encode
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from pydantic import TypeAdapter, ValidationError
+lazy from fastapi import Request
 
 from services.portal.importing.tables.cells import Grid
-from services.portal.importing.tables.excel_files import read_upload
+from services.portal.importing.tables.excel_files import WorkbookReader, read_upload
 from services.portal.importing.tables.parsers import read_grids
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Area, Bounds
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from fastapi import Request
-
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.importing.tables.excel_files import WorkbookReader
+lazy from services.portal.core.forms.form_parsing import FormInput
 
 GRIDS_FIELD: Final = "du-lieu"
 ANSWERS_FIELD: Final = "tra-loi"

@@ -4,14 +4,21 @@ from __future__ import annotations
 
 import asyncio
 import unicodedata
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
 
-from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.desk.request_context import (
+    BACK_TO_FORM_FIELD,
+    ROOT,
+    DeskPages,
+    DeskRequest,
+    read_form,
+)
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batch_plan import EventBatchPlan
@@ -39,7 +46,7 @@ from services.portal.importing.pages.year_imports import (
 )
 from services.portal.importing.tables.account import Account
 from services.portal.importing.tables.answers import digest
-from services.portal.importing.tables.cells import Problem
+from services.portal.importing.tables.cells import Grid, Problem
 from services.portal.importing.tables.excel_files import ACCEPTED_EXTENSIONS, XLSX, WorkbookReader
 from services.portal.importing.tables.review import review_upload
 from services.portal.importing.tables.source_view import SourceView
@@ -50,18 +57,12 @@ from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.history_cache import ReadModelProvider
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.rendering.renderer import Renderer
-    from services.portal.importing.pages.preview import ImportKind, ImportSetting, Preview
-    from services.portal.importing.tables.cells import Grid
-    from thidua.deciding import Refused
+lazy from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.history_cache import ReadModelProvider
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.rendering.renderer import Renderer
+lazy from services.portal.importing.pages.preview import ImportKind, ImportSetting, Preview
+lazy from thidua.deciding import Refused
 
 _CYCLE: Final = "/{authority}/{cluster}/{year}"
 _MAX_SETTING_LENGTH: Final = 300

@@ -3,31 +3,24 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from decimal import Decimal
 from itertools import pairwise
 from textwrap import shorten
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
-from services.portal.importing.tables.account import SIGNATURE
+from services.portal.importing.tables.account import SIGNATURE, Account
 from services.portal.importing.tables.answers import cell_key, digest
-from services.portal.importing.tables.cells import NUMERIC, CellError
+from services.portal.importing.tables.cells import NUMERIC, Cell, CellError, Problem
 from services.portal.importing.tables.headers import NUMBER, ColumnSpec
-from services.portal.importing.tables.numbering import BULLET, Outline, split_number
+from services.portal.importing.tables.numbering import BULLET, Node, Outline, split_number
 from services.portal.importing.tables.prose import NOTE_MARK
-from services.portal.importing.tables.tables import text_around
+from services.portal.importing.tables.tables import Row, Table, text_around
 from thidua.excel.faults import quoted
 from thidua.excel.layout import is_signature_row, is_total_row, normalise_words
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-    from decimal import Decimal
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell, Problem
-    from services.portal.importing.tables.numbering import Node
-    from services.portal.importing.tables.tables import Row, Table
 
 _MAX_LISTED: Final = 300
 CODE: Final = NUMBER._replace(headings=f"ma tieu chi, ma tc, ma so, ma, {NUMBER.headings}, code")

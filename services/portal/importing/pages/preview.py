@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from services.portal.importing.tables.account import RecordField
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.headers import ColumnSpec
-    from thidua.contracts import EventData
+lazy from services.portal.importing.tables.account import RecordField
+lazy from services.portal.importing.tables.cells import Cell
+lazy from services.portal.importing.tables.headers import ColumnSpec
+lazy from thidua.contracts import EventData
 
 DraftChange = tuple[str, str] | tuple[str]
 """A cell's key and its new text. A key alone removes the cell from the draft."""

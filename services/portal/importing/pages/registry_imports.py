@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Callable, Container, Iterator, Mapping
 from datetime import date
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
+from typing import Any, Final, NamedTuple, cast
 
 from services.portal.core.field_names import event_field
 from services.portal.core.workspace.editor import SUGGESTION_PREFIX
@@ -27,22 +28,17 @@ from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.registry.imported_awards import list_imported_awards
 from services.reporting.projections.registry.year_kinds import is_among_schools
 from thidua.clock import local_day
-from thidua.contracts import taken_by, wire_names
+from thidua.contracts import EventData, taken_by, wire_names
 from thidua.contracts import units as u
 from thidua.excel.layout import normalise_words
 from thidua.text import display_date
 from thidua.words.codes import Word
 from thidua.words.years import CALENDAR, YEAR_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterator, Mapping
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.importing.tables.account import Account, RecordField
-    from thidua.contracts import EventData
-    from thidua.contracts.topics.registry import YearNumbering
-    from thidua.deciding.registry import Registry
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.importing.tables.account import Account, RecordField
+lazy from thidua.contracts.topics.registry import YearNumbering
+lazy from thidua.deciding.registry import Registry
 
 CLUSTER_SETTING: Final = "cum"
 """The only setting that changes how the rows are read."""

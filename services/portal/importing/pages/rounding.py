@@ -3,17 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Mapping
 from decimal import ROUND_HALF_UP, Decimal, InvalidOperation
 from itertools import combinations
-from typing import TYPE_CHECKING
 
-from services.portal.importing.tables.cells import Problem, format_number
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
+from services.portal.importing.tables.cells import Cell, Problem, format_number
+lazy from services.portal.importing.tables.account import Account
 
 Scorer = tuple[str, str]
 """A unit, and the side that scored it."""

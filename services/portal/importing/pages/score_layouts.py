@@ -8,9 +8,10 @@ run across, with one or two rows for each unit.
 from __future__ import annotations
 
 import re
+from collections.abc import Container, Iterator, Mapping, Sequence
 from decimal import Decimal
 from functools import partial
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.features.scoring.score_column import AGREED, OWN
 from services.portal.importing.pages.criteria import (
@@ -28,11 +29,13 @@ from services.portal.importing.pages.outline import (
     MAXIMUM,
     NAME,
     CriteriaOutline,
+    Item,
+    Kind,
     kind_of,
     settle_group_column,
 )
 from services.portal.importing.pages.units import UNIT_WORD
-from services.portal.importing.tables.account import BY_USER
+from services.portal.importing.tables.account import BY_USER, Account
 from services.portal.importing.tables.answers import (
     IGNORE,
     cell_key,
@@ -40,7 +43,7 @@ from services.portal.importing.tables.answers import (
     digest,
     table_key,
 )
-from services.portal.importing.tables.cells import NUMERIC, Problem, format_number
+from services.portal.importing.tables.cells import NUMERIC, Cell, Problem, format_number
 from services.portal.importing.tables.column_splits import split_columns
 from services.portal.importing.tables.finding import find_tables
 from services.portal.importing.tables.headers import (
@@ -53,23 +56,15 @@ from services.portal.importing.tables.headers import (
 from services.portal.importing.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.importing.tables.numbering import split_number
 from services.portal.importing.tables.prose import is_total
-from services.portal.importing.tables.tables import LEAVE_OUT
+from services.portal.importing.tables.tables import LEAVE_OUT, Row, Table
 from services.portal.importing.tables.unit_names import UnitMatcher
 from services.portal.importing.tables.values import parse_periods, unknown_words
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.excel.scanning import MAX_COLUMNS
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Mapping, Sequence
-
-    from services.portal.importing.pages.outline import Item, Kind
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.captions import Caption
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row, Table
-    from thidua.excel.rules import Named
+lazy from services.portal.importing.tables.captions import Caption
+lazy from thidua.excel.rules import Named
 
 SIDES: Final = {OWN: Word("Tự chấm", "Self-score"), AGREED: Word("Cụm chấm", "Agreed score")}
 _OTHER: Final = "toi da, chuan, thang diem, nam truoc, chenh lech, ty le"

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from decimal import Decimal
 from functools import cache
 from textwrap import shorten
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.field_names import with_fields
 from services.portal.features.scoring.score_column import AGREED, OWN
 from services.portal.importing.pages.criteria import CORRECT_A_PART
-from services.portal.importing.pages.outline import GUIDANCE, HARMLESS
+from services.portal.importing.pages.outline import GUIDANCE, HARMLESS, CriteriaOutline, Item
 from services.portal.importing.pages.rounding import Rounding
 from services.portal.importing.pages.score_layouts import (
     DEDUCTED,
@@ -23,28 +24,20 @@ from services.portal.importing.pages.score_layouts import (
     NOTE,
     SIDES,
     VALUE,
+    Sheet,
 )
-from services.portal.importing.tables.account import BY_USER, CHECKED, REMARK
+from services.portal.importing.tables.account import BY_USER, CHECKED, REMARK, Account
 from services.portal.importing.tables.answers import IGNORE, YES, digest
 from services.portal.importing.tables.captions import read_caption
-from services.portal.importing.tables.cells import CellError, format_number
+from services.portal.importing.tables.cells import Cell, CellError, Problem, format_number
 from services.portal.importing.tables.tables import LEAVE_OUT
 from services.portal.importing.tables.values import parse_periods, unknown_words
-from thidua.contracts.rulebook import parents
+from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5, parents
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 from thidua_server.rules.points import is_measured
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from services.portal.importing.pages.outline import CriteriaOutline, Item
-    from services.portal.importing.pages.score_layouts import Sheet
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell, Problem
-    from services.portal.importing.tables.numbering import Node
-    from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5
+lazy from services.portal.importing.tables.numbering import Node
 
 _NAME_KEY_LENGTH: Final = 200
 _NOT_A_PART: Final = re.compile(

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+from typing import Final
 
 _KEEPS_CAPITALS: Final = re.compile(r"[IVX]+|[B-DĐF-HJ-NP-TV-XZ&]+|[A-H]|\w*\d\w*|UBND")
 _PLACES: Final = (

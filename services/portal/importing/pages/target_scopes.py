@@ -3,25 +3,20 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from services.portal.importing.pages.units import UNIT_WORD
 from services.portal.importing.tables.answers import IGNORE
-from services.portal.importing.tables.cells import Problem
+from services.portal.importing.tables.cells import Cell, Problem
 from services.portal.importing.tables.headers import ColumnSpec
 from services.portal.importing.tables.numbering import split_number
-from services.portal.importing.tables.tables import LEAVE_OUT
+from services.portal.importing.tables.tables import LEAVE_OUT, Row, Table
 from services.portal.importing.tables.unit_names import UnitMatcher
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row, Table
-    from thidua.excel.rules import Named
+lazy from services.portal.importing.tables.account import Account
+lazy from thidua.excel.rules import Named
 
 UNIT: Final = ColumnSpec(
     "unit", Word("Áp dụng cho", "Applies to"), "ten don vi, don vi dang ky", reads_none=True

@@ -3,15 +3,22 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from services.portal.core.field_names import with_fields
 from services.portal.importing.pages.target_scopes import UNIT, Scopes
-from services.portal.importing.tables.account import BY_USER, REMARK
+from services.portal.importing.tables.account import BY_USER, REMARK, Account
 from services.portal.importing.tables.answers import TOTAL, digest
-from services.portal.importing.tables.cells import CellError, Problem, format_number, is_none_mark
+from services.portal.importing.tables.cells import (
+    Cell,
+    CellError,
+    Problem,
+    format_number,
+    is_none_mark,
+)
 from services.portal.importing.tables.column_splits import split_columns
 from services.portal.importing.tables.finding import find_tables
 from services.portal.importing.tables.headers import (
@@ -23,7 +30,7 @@ from services.portal.importing.tables.headers import (
 from services.portal.importing.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.importing.tables.numbering import split_number
 from services.portal.importing.tables.prose import NOTE_MARK
-from services.portal.importing.tables.tables import is_sheet, text_around
+from services.portal.importing.tables.tables import Row, Table, is_sheet, text_around
 from services.portal.importing.tables.unit_names import UnitMatcher
 from services.portal.importing.tables.values import unknown_words
 from thidua.contracts.pass_fail import PASS_FAIL, means_pass
@@ -31,14 +38,7 @@ from thidua.contracts.pledges import TargetV2
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row, Table
-    from thidua.excel.rules import Named
+lazy from thidua.excel.rules import Named
 
 NAME: Final = ColumnSpec(
     "name",

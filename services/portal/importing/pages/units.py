@@ -5,12 +5,28 @@ from __future__ import annotations
 import re
 from bisect import bisect
 from collections import Counter
+from collections.abc import (
+    Callable,
+    Collection,
+    Container,
+    Iterable,
+    Iterator,
+    Mapping,
+    Sequence,
+)
 from functools import cache, cached_property
 from itertools import count, zip_longest
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.importing.pages.sentence_case import in_sentence_case, proper_names
-from services.portal.importing.tables.account import BY_USER, CHECKED, REMARK, TITLE
+from services.portal.importing.tables.account import (
+    BY_USER,
+    CHECKED,
+    REMARK,
+    TITLE,
+    Account,
+    RecordField,
+)
 from services.portal.importing.tables.answers import (
     HEADING,
     IGNORE,
@@ -21,7 +37,7 @@ from services.portal.importing.tables.answers import (
     table_key,
 )
 from services.portal.importing.tables.captions import read_caption
-from services.portal.importing.tables.cells import CellError, Problem, is_none_mark
+from services.portal.importing.tables.cells import Cell, CellError, Problem, is_none_mark
 from services.portal.importing.tables.column_splits import split_columns
 from services.portal.importing.tables.finding import find_tables
 from services.portal.importing.tables.headers import NUMBER, ColumnSpec, ignored_columns, mostly
@@ -32,7 +48,7 @@ from services.portal.importing.tables.heading_fields import (
 from services.portal.importing.tables.numbering import ROW_NUMBER, NumberedText, split_number
 from services.portal.importing.tables.parts import UNNAMED_SHEET, carried_over
 from services.portal.importing.tables.prose import CHANGE, TITLE_LINE
-from services.portal.importing.tables.tables import LEAVE_OUT, text_around
+from services.portal.importing.tables.tables import LEAVE_OUT, Row, Table, text_around
 from services.portal.importing.tables.ticks import TICK_OR_BOX, is_ticked
 from services.portal.importing.tables.titles import doubt_planned_parts, years_in
 from services.portal.importing.tables.unit_names import (
@@ -48,22 +64,7 @@ from thidua.excel.rules import Named
 from thidua.excel.wording import comparable, comparable_unit
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import (
-        Callable,
-        Collection,
-        Container,
-        Iterable,
-        Iterator,
-        Mapping,
-        Sequence,
-    )
-
-    from services.portal.importing.tables.account import Account, RecordField
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Row, Table
-    from thidua.deciding.registry import Registry
+lazy from thidua.deciding.registry import Registry
 
 NAME: Final = ColumnSpec(
     "name",

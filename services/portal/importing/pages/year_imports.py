@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from decimal import Decimal
 from itertools import count, groupby
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from pydantic import ValidationError
 from pydantic_core import to_json
@@ -14,7 +15,7 @@ from pydantic_core import to_json
 from services.pledges import queries as pledges
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.field_names import event_field, with_fields
-from services.portal.core.workspace.cells import format_value, parse_value
+from services.portal.core.workspace.cells import Cell, format_value, parse_value
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.features.pledge.text_cells import IMPORTED_TARGETS
@@ -33,7 +34,7 @@ from services.portal.importing.pages.outline import (
     CriteriaOutline,
 )
 from services.portal.importing.pages.preview import DraftChange, ImportKind, Preview
-from services.portal.importing.pages.score_layouts import PLAIN_COLUMNS, SIDES, ScoreLayouts
+from services.portal.importing.pages.score_layouts import PLAIN_COLUMNS, SIDES, ScoreLayouts, Sheet
 from services.portal.importing.pages.scores import Scores, follows_table
 from services.portal.importing.pages.target_scopes import EVERY_UNIT, UNIT
 from services.portal.importing.tables.cells import Problem, format_number
@@ -41,22 +42,15 @@ from services.portal.importing.tables.titles import check_titles
 from services.portal.importing.tables.unit_names import UnitMatcher
 from services.units import queries as units
 from thidua.contracts.pass_fail import is_pass_fail
-from thidua.contracts.rulebook import ScoringTableV5
+from thidua.contracts.rulebook import AdjustmentItem, CriterionV3, ScoringTableV5
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
 from thidua_server.rules.points import is_measured
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.importing.pages.score_layouts import Sheet
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.tables import Table
-    from thidua.contracts.pledges import TargetV2
-    from thidua.contracts.rulebook import AdjustmentItem, CriterionV3
+lazy from services.portal.importing.tables.account import Account
+lazy from services.portal.importing.tables.tables import Table
+lazy from thidua.contracts.pledges import TargetV2
 
 _FINEST_STEP: Final = Decimal("0.01")
 _COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from textwrap import shorten
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.portal.importing.tables.answers import (
     COLUMN_KEYS,
@@ -30,17 +31,19 @@ from services.portal.importing.tables.answers import (
     table_key,
     text_keys,
 )
-from services.portal.importing.tables.cells import PICTURE, CellError, Problem, is_none_mark
+from services.portal.importing.tables.cells import (
+    PICTURE,
+    Cell,
+    CellError,
+    Grid,
+    Problem,
+    is_none_mark,
+)
 from services.portal.importing.tables.edits import edited, rearranged
 from services.portal.importing.tables.prose import is_label
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.importing.tables.cells import Cell, Grid
-    from services.portal.importing.tables.headers import Header
+lazy from services.portal.importing.tables.headers import Header
 
 JOIN_LABEL: Final = Word("Nối vào dòng trên", "Join to the row above")
 BY_USER: Final = Word("Bạn đã chọn bỏ qua", "You left it out")

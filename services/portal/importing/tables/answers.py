@@ -25,10 +25,9 @@ The keys of the user's answers on the review page, which form one flat mapping o
 from __future__ import annotations
 
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from services.portal.importing.tables.cells import Cell, Grid
+lazy from services.portal.importing.tables.cells import Cell, Grid
 
 IGNORE: Final = "-"
 """The answer that leaves out a table, row or column."""

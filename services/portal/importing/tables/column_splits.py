@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Collection, Mapping
+from typing import Final
 
 from services.portal.importing.tables.answers import IGNORE, column_property_key
 from services.portal.importing.tables.heading_fields import field_options
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
-
-    from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.tables.tables import Table
 
 _SEPARATOR: Final = re.compile(r"[,;]\s|\s[-–—/]\s|\s\((?=[^()]*\)$)|\n")
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from itertools import accumulate
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.answers import (
     HIDDEN,
@@ -18,11 +19,7 @@ from services.portal.importing.tables.answers import (
 from services.portal.importing.tables.numbering import ROW_NUMBER
 from thidua.excel.scanning import MAX_ROWS
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.portal.importing.tables.cells import Cell, Grid
+lazy from services.portal.importing.tables.cells import Cell, Grid
 
 SEPARATORS: Final = {
     "dong": Word("Chỗ xuống dòng", "Line breaks"),

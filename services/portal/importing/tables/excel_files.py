@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import base64
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from collections.abc import Callable
+from typing import Any, Final, TypeVar
 
 from fastapi import Request
 from starlette.datastructures import UploadFile
@@ -16,11 +17,7 @@ from services.portal.core.request_size import announced_size
 from services.portal.papers.layout.packing import MEDIA
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.portal.importing.tables.parsers import FormValidationResult
+lazy from services.portal.importing.tables.parsers import FormValidationResult
 
 T = TypeVar("T")
 

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Mapping, Sequence
+from typing import Final
 
-from services.portal.importing.tables.account import BY_USER, TITLE
+from services.portal.importing.tables.account import BY_USER, TITLE, Account
 from services.portal.importing.tables.answers import (
     IGNORE,
     YES,
     table_key,
 )
-from services.portal.importing.tables.cells import NUMERIC, Cell, Problem
+from services.portal.importing.tables.cells import NUMERIC, Cell, Grid, Problem
 from services.portal.importing.tables.headers import (
+    ColumnSpec,
     assign_columns,
     find_header,
     guess_meanings,
@@ -22,13 +24,6 @@ from services.portal.importing.tables.prose import is_letterhead_or_signature
 from services.portal.importing.tables.tables import TABLE_CHOICES, Table, given_roles, is_guide
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Grid
-    from services.portal.importing.tables.headers import ColumnSpec
 
 _INSTRUCTIONS: Final = Word("Hướng dẫn điền mẫu", "A template's instructions")
 _HIDDEN_SHEET: Final = Word("Trang tính bị ẩn", "A hidden sheet")

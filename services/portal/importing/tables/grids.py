@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterable
 from datetime import date
 from itertools import pairwise, takewhile
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.cells import NUMERIC, UNCALCULATED, Grid
 from services.portal.importing.tables.html_tables import read_html_tables
@@ -24,11 +25,7 @@ from thidua.excel.forms import RULES_SHEET
 from thidua.excel.layout import is_total_row
 from thidua.excel.scanning import Bounds
 from thidua.text import display_date
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from thidua.excel.sheet import Sheet
+lazy from thidua.excel.sheet import Sheet
 
 _LIKE_THOUSANDS: Final = re.compile(r"-?\d{1,3}\.\d{3}")
 _THREAD_NOTICE: Final = re.compile(r"\A\[Threaded comment\].*?\sComment:", re.DOTALL)

@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.importing.tables.answers import COLUMN_NAMES
-from services.portal.importing.tables.cells import NUMERIC
+from services.portal.importing.tables.cells import NUMERIC, Grid
 from services.portal.importing.tables.numbering import ROW_NUMBER, split_number
 from services.portal.importing.tables.prose import CITATION, STOCK_PHRASE, TITLE_LINE
 from thidua.excel.layout import is_total_row, normalise_words
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from services.portal.importing.tables.cells import Grid
 
 _MAX_HEADER_ROW: Final = 30
 _MAX_HEADER_HEIGHT: Final = 4

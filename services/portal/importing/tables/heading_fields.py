@@ -3,29 +3,23 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Callable, Iterator, Sequence
+from typing import Final, NamedTuple
 
 from services.portal.importing.tables.answers import IGNORE, digest, table_key
 from services.portal.importing.tables.captions import Caption, read_caption
-from services.portal.importing.tables.cells import Problem
-from services.portal.importing.tables.headers import NUMBER
+from services.portal.importing.tables.cells import Cell, Problem
+from services.portal.importing.tables.headers import NUMBER, ColumnSpec
 from services.portal.importing.tables.numbering import ROW_NUMBER, number_style, split_number
 from services.portal.importing.tables.parts import UNNAMED_SHEET, carried_over
 from services.portal.importing.tables.prose import CHANGE, TITLE_LINE
-from services.portal.importing.tables.tables import is_sheet
+from services.portal.importing.tables.tables import Row, Table, is_sheet
 from services.portal.importing.tables.titles import PLANNED
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.headers import ColumnSpec
-    from services.portal.importing.tables.tables import Row, Table
-
-    Guess = Callable[[Table, Caption], str]
-    """A function that returns the key of the field that a caption names, or nothing."""
+type Guess = Callable[[Table, Caption], str]
+"""A function that returns the key of the field that a caption names, or nothing."""
 
 _INITIAL: Final = re.compile(r"[K-U]\. ?")
 """A letter too late in the alphabet to number a sheet, as in "P. Kế hoạch"."""

@@ -5,16 +5,14 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.lettering import from_symbol_font, raised
 from services.portal.importing.tables.numbering import to_roman_numeral
 from services.portal.importing.tables.word_tables import document_grid, with_last_paragraphs
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import Area, Bounds
-
-if TYPE_CHECKING:
-    from services.portal.importing.tables.cells import Grid
+lazy from services.portal.importing.tables.cells import Grid
 
 _BLOCKS: Final = frozenset({"p", "div", "br", "li", "caption", "h1", "h2", "h3", "h4", "h5", "h6"})
 _VOID: Final = frozenset({"br", "col", "hr", "img", "input", "link", "meta", "wbr"})

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Callable, Collection, Sequence
 from functools import cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.excel.legacy import (
     SIGNS,
@@ -16,11 +17,7 @@ from thidua.excel.legacy import (
     is_word,
     legacy_encoding,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-
-    from services.portal.importing.tables.cells import Grid
+lazy from services.portal.importing.tables.cells import Grid
 
 _SYMBOLS: Final = {
     **{ord(char): char for char in " 0123456789.,%()+-<=>/"},

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Generator, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.common.parser_runner import MEBIBYTE, PARSERS, ParserLimitError
 from services.portal.importing.tables.grids import parse_grids
 from thidua.excel.checking import Report, check
 from thidua.excel.evidence import FoundFile, nowhere
 from thidua.excel.faults import Fault, SheetCode, WorkbookError
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator
-
-    from services.portal.importing.tables.cells import Grid
-    from thidua.excel.rules import Kind, Rules
-    from thidua.excel.workbook_rules import RulesOf
+lazy from services.portal.importing.tables.cells import Grid
+lazy from thidua.excel.rules import Kind, Rules
+lazy from thidua.excel.workbook_rules import RulesOf
 
 
 class FormValidationResult(NamedTuple):

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping
+from typing import Final
 
 from services.portal.importing.tables.answers import IGNORE, YES, table_key
 from services.portal.importing.tables.cells import Problem
@@ -11,12 +12,7 @@ from services.portal.importing.tables.headers import has_letters
 from services.portal.importing.tables.numbering import ROW_NUMBER, split_number
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.portal.importing.tables.tables import Table
-
+lazy from services.portal.importing.tables.tables import Table
 
 UNNAMED_SHEET: Final = re.compile(r"(?i:sheet|trang(?: tính)?)? ?\d*")
 

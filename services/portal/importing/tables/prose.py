@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Container, Sequence
+from typing import Final
 
 from thidua.excel.layout import is_signature_row, is_total_row, normalise_words
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Sequence
 
 CITATION: Final = re.compile(
     r"ngày[\s\d.…_]*tháng[\s\d.…_]*năm\s*\d{4}|\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|\d+/\d{4}/\S+|số:? ?\d+\S*"

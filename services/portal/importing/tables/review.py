@@ -6,16 +6,12 @@ Structure comes first. While a table, column or row is in doubt, the doubts abou
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.importing.tables.answers import TABLE_KEYS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from services.portal.importing.tables.account import Account, Control
-
+lazy from services.portal.importing.tables.account import Account, Control
 
 _MAX_READINGS: Final = 6
 

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import posixpath
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from services.portal.importing.tables.sheet_fonts import parse_part
 from thidua.excel.scanning import column_number
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _WORKBOOK: Final = "xl/workbook.xml"
 _ADDRESS: Final = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")

@@ -4,23 +4,19 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, Final, Literal, NamedTuple
 
 from services.portal.importing.tables import answers as keys
 from services.portal.importing.tables.edits import SEPARATORS
-from services.portal.importing.tables.summary import name_in, summarise
+from services.portal.importing.tables.summary import TableSummary, name_in, summarise
 from services.portal.importing.tables.tables import LEAVE_OUT, ROW_ROLES, is_guide
 from thidua.excel.faults import quoted
 from thidua.excel.scanning import column_letters
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from services.portal.importing.tables.account import Control
-    from services.portal.importing.tables.cells import Cell, Grid
-    from services.portal.importing.tables.review import Review
-    from services.portal.importing.tables.summary import TableSummary
-    from thidua.words.codes import Word
+lazy from services.portal.importing.tables.account import Control
+lazy from services.portal.importing.tables.cells import Cell, Grid
+lazy from services.portal.importing.tables.review import Review
+lazy from thidua.words.codes import Word
 
 State = Literal["", "used", "ignored", "unclear"]
 _PARTICULARS: Final = re.compile(r"“[^”]*”|-?\d[\d.,]*")

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from collections.abc import Iterator, Mapping
+from typing import Final, NamedTuple
 
-from services.portal.importing.tables.account import BY_USER, REMARK
+from services.portal.importing.tables.account import BY_USER, REMARK, Account
 from services.portal.importing.tables.answers import HEADING, IGNORE, ITEM, TOTAL
 from services.portal.importing.tables.headers import NUMBER
 from services.portal.importing.tables.numbering import ROW_NUMBER
@@ -13,13 +14,8 @@ from thidua.excel.faults import quoted
 from thidua.excel.scanning import column_letters
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell, Grid
-    from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.tables.cells import Cell, Grid
+lazy from services.portal.importing.tables.tables import Table
 
 _MAX_TITLES: Final = 3
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import islice, takewhile
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from services.portal.importing.tables.account import BY_USER, JOIN_LABEL, SIGNATURE, TITLE
+from services.portal.importing.tables.account import BY_USER, JOIN_LABEL, SIGNATURE, TITLE, Account
 from services.portal.importing.tables.answers import (
     COLUMN_NAMES,
     HEADING,
@@ -22,9 +23,18 @@ from services.portal.importing.tables.answers import (
     row_key,
 )
 from services.portal.importing.tables.captions import periods_in, read_caption
-from services.portal.importing.tables.cells import NUMERIC, POINTS, Cell, Problem, is_none_mark
+from services.portal.importing.tables.cells import (
+    NUMERIC,
+    POINTS,
+    Cell,
+    Grid,
+    Problem,
+    is_none_mark,
+)
 from services.portal.importing.tables.headers import (
     NUMBER,
+    ColumnSpec,
+    Header,
     has_letters,
     has_short_figure,
     likeness,
@@ -33,6 +43,7 @@ from services.portal.importing.tables.headers import (
 from services.portal.importing.tables.numbering import ROW_NUMBER, number_style, split_number
 from services.portal.importing.tables.prose import STOCK_PHRASE, is_total
 from services.portal.importing.tables.values import (
+    Period,
     parse_date,
     parse_periods,
     parse_references,
@@ -44,14 +55,6 @@ from thidua.excel.forms import FORMS
 from thidua.excel.layout import is_note_row, is_signature_row, normalise_words
 from thidua.excel.scanning import MAX_COLUMNS, column_letters
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Grid
-    from services.portal.importing.tables.headers import ColumnSpec, Header
-    from services.portal.importing.tables.values import Period
 
 LEAVE_OUT: Final = Word("Bỏ qua", "Leave out")
 ROW_ROLES: Final = {

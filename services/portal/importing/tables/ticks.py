@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from services.portal.importing.tables.cells import is_none_mark
+from services.portal.importing.tables.cells import Cell, is_none_mark
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from services.portal.importing.tables.account import Account
-    from services.portal.importing.tables.cells import Cell
+lazy from services.portal.importing.tables.account import Account
 
 _TICK: Final = r"\(?[xv×✓✔√☑☒]\)?|có"
 TICK_OR_BOX: Final = re.compile(rf"{_TICK}|[☐□◻⬜]|[-–—]", re.IGNORECASE)

@@ -3,23 +3,18 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from services.portal.importing.tables.answers import table_key
 from services.portal.importing.tables.captions import periods_in
-from services.portal.importing.tables.cells import Problem
+from services.portal.importing.tables.cells import Cell, Problem
 from services.portal.importing.tables.prose import STOCK_PHRASE, TITLE_LINE
-from services.portal.importing.tables.tables import TABLE_CHOICES, is_sheet
+from services.portal.importing.tables.tables import TABLE_CHOICES, Table, is_sheet
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 from thidua.words.years import CALENDAR, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.portal.importing.tables.cells import Cell
-    from services.portal.importing.tables.tables import Table
 
 _CLUSTER: Final = re.compile(
     r"\b(?:cum|khoi) (?:thi dua|(?=so \d|\d))(.*?)(?:\bnam (?:hoc|\d).*)?$"

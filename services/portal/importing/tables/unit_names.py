@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from difflib import SequenceMatcher
 from itertools import accumulate, takewhile
 from operator import eq
 from string import digits
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.excel.layout import normalise_words
 from thidua.excel.wording import comparable_unit
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from thidua.excel.rules import Named
+lazy from thidua.excel.rules import Named
 
 _ADDRESSEE: Final = re.compile(
     r"\b(?:kinh gui|noi nhan|don vi (?:cham|tham dinh|kiem tra)|nguoi cham|cum truong|khoi truong|(?:cum|khoi) thi dua)\b.*"

@@ -7,19 +7,16 @@ A reader passes that rest to the next parser, and finally to ``unknown_words``. 
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from contextlib import suppress
 from decimal import Decimal
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.layout import normalise_words
 from thidua.text import display_date
 from thidua.words.years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
 
 _YEAR: Final = r"(?:19|20)\d\d"
 _PERIOD: Final = re.compile(

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable
+from typing import Final
+lazy from xml.etree.ElementTree import Element
 
 from services.portal.importing.tables.word_styles import attribute_value
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from xml.etree.ElementTree import Element
 
 UNKNOWN: Final = "□"
 """Stands for what has no form on one line, so that the digits around it are not read as one number."""

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from xml.etree.ElementTree import Element
+from typing import Final
+lazy from xml.etree.ElementTree import Element
 
 _OFF: Final = frozenset({"0", "false", "off"})
 _TOGGLES: Final = ("vanish", "strike")

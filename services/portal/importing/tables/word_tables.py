@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Final
 from xml.etree.ElementTree import Element, TreeBuilder
 from xml.parsers import expat
 
@@ -19,9 +20,6 @@ from services.portal.importing.tables.word_equations import (
 from services.portal.importing.tables.word_styles import Format, Styles, attribute_value, is_on
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import MAX_COLUMNS, Bounds, parse_xml
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 DOCUMENT_PART: Final = "word/document.xml"
 _MAX_DEPTH: Final = 100

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import OrderedDict
+from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
 from hashlib import sha256
 from itertools import groupby
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import Any, Final, TypeVar
 
 from sqlalchemy import select
 
@@ -19,11 +20,7 @@ from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
 from thidua.tlog.tiles import WIDTH
 from thidua.voting.exporting import Archives
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable, Iterator
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 T = TypeVar("T")
 MAX_CACHED: Final = 512

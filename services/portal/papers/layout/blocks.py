@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias
+from datetime import date, datetime
+from typing import ClassVar, Final, TypeAlias
 
 from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.text import document_date
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import date, datetime
 
 PERSON: Final = f"Ông (bà) {DOTS}"
 STATE: Final = "Cộng hòa xã hội chủ nghĩa Việt Nam"

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from services.portal.papers.layout.blocks import (
     Annex,
@@ -17,11 +17,7 @@ from services.portal.papers.layout.blocks import (
     Table,
 )
 from services.reporting.queries.registry.body_names import DOTS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def assemble_document(

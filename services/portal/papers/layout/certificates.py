@@ -10,12 +10,13 @@ from __future__ import annotations
 import io
 import unicodedata
 import zipfile
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import cache, lru_cache
 from html import escape
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final, Literal
+from typing import Annotated, Final, Literal
 
 from pydantic import BaseModel, BeforeValidator, Field, TypeAdapter, field_validator
 
@@ -24,9 +25,6 @@ from services.portal.papers.layout.packing import xml_safe
 from services.portal.papers.layout.provenance import SANDBOX_MARK
 from services.reporting.queries.registry.body_names import DOTS
 from thidua.text import document_date
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 MAX_OFFSET: Final = 20
 """The largest printer offset in millimetres. No box is nearer than this to the edge of its page."""

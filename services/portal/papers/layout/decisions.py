@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.portal.papers.layout.amounts import amount_with_words
-from services.portal.papers.layout.blocks import Paragraph
+from services.portal.papers.layout.blocks import Block, Paragraph
 from services.portal.papers.layout.signatures import authority_signature_blocks
 from services.reporting.queries.registry.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.blocks import Block
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def requested_action(issuer: str | None) -> str:

@@ -10,17 +10,15 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from datetime import date
+from typing import Final, Literal, NamedTuple
 
 from services.portal.core.rendering.errors import InvalidDetailError
 from services.portal.papers.layout.blocks import PERSON
 from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.excel.cells import CellFaultError, day_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from datetime import date
 
 Kind = Literal["line", "person", "text", "day", "amount", "tick"]
 FIELD_PREFIX: Final = "ghi/"

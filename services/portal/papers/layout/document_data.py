@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
-from datetime import date
+from datetime import date, datetime
 from decimal import Decimal
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.portal.papers.layout.blocks import DraftingInstruction
 from services.portal.papers.layout.dates import to_day
@@ -17,7 +18,12 @@ from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.recording.offices import Office, find_office
 from services.reporting.projections.recording.records import day_of_entry
-from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from services.reporting.projections.rulebook.rules import (
+    Rulebook,
+    cycle_regulation,
+    find_rulebook,
+    rulebooks,
+)
 from services.reporting.projections.scoring.ranking import (
     Ranking,
     find_ranking,
@@ -25,35 +31,26 @@ from services.reporting.projections.scoring.ranking import (
     rulebook_of_ranking,
 )
 from services.reporting.projections.year.cycles import steps
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.pledge.pledge_queries import last_pledge_year
+from services.reporting.queries.awards.award_queries import Award, read_awards
+from services.reporting.queries.pledge.pledge_queries import PledgeTarget, last_pledge_year
 from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.reporting.queries.registry.members import (
     day_within_year,
     list_year_members,
 )
-from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.registry.unit_queries import UnitNameLookup, get_name_lookup
 from services.reporting.queries.rulebook.issuers import Issuer, awarding_bodies_by_title
 from services.reporting.queries.voting.ballot_queries import list_nominations
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.officers import ActingOfficers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-
-    from services.portal.core.rendering.formatting import Formatter
-    from services.portal.core.rendering.targets import TargetWording
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.rulebook.rules import Rulebook
-    from services.reporting.queries.awards.award_queries import Award
-    from services.reporting.queries.pledge.pledge_queries import PledgeTarget
-    from services.reporting.queries.registry.unit_queries import UnitNameLookup
-    from thidua.contracts import units as u
+lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.portal.core.rendering.targets import TargetWording
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import units as u
 
 
 @dataclass(frozen=True)

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
-from services.portal.papers.layout.blocks import Note, Title
+from services.portal.papers.layout.blocks import Block, Note, OfficialDocument, Title
 from services.portal.papers.layout.legal_bases import decision_number
 from thidua.text import search_form
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.papers.layout.blocks import Block, OfficialDocument
 
 
 def as_extract_if_partial(

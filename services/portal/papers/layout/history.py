@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Generator, Iterable, Sequence
 from contextlib import closing
-from typing import TYPE_CHECKING
 
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.papers.layout.document_data import DocumentData
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.registry.units import authorities
 from services.reporting.projector.as_of import replay_excerpt
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Sequence
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
 
 
 def source_positions(data: DocumentData) -> list[int]:

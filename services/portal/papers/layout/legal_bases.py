@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import re
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.papers.layout.letterheads import body_key
 from services.portal.papers.layout.names import slug
 from services.reporting.queries.registry.body_names import is_peoples_committee
 from thidua_server.law.in_force import regime
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.document_data import DocumentData
-
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 _LEGAL_DOCUMENT_TYPES: Final = {
     "CT": "Chỉ thị",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
 
 from services.portal.papers.layout.blocks import Letterhead, place_and_date
 from services.portal.papers.layout.names import slug
@@ -16,10 +15,8 @@ from services.reporting.projections.registry.letterheads import letterhead
 from services.reporting.queries.registry.body_names import SHORT_BLANK, parent_by_name
 from thidua.clock import local_day
 from thidua.deciding.same_name import is_same_name
-
-if TYPE_CHECKING:
-    from services.portal.papers.layout.details import Details
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.details import Details
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def cluster_letterhead(

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from services.portal.papers.layout.blocks import Signature
 from services.portal.papers.layout.dates import NO_TIME, format_date, format_time, to_day
 from services.portal.papers.layout.letterheads import cluster_letterhead
 from services.portal.papers.layout.signatures import person_with_signature
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.conference.attendance import AttendanceChange
-    from services.reporting.projections.conference.conferences import Conference
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.projections.conference.attendance import AttendanceChange
+lazy from services.reporting.projections.conference.conferences import Conference
 
 
 def held_at(conference: Conference) -> str | None:

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from thidua.text import search_form
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 
 def join_names(names: Iterable[str]) -> str:

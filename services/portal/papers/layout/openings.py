@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from datetime import date
+from typing import Final
 
 from services.portal.papers.layout.blocks import (
     DRAFT_NOTICE,
@@ -32,11 +33,7 @@ from services.portal.papers.layout.letterheads import (
 )
 from services.portal.papers.layout.signatures import issuer_signer
 from services.reporting.projections.conference.conferences import cluster_report
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 _SUBMISSION: Final = "TTr"
 """The sign of the one document of a cluster or unit that cites the law, because an award's legality rests on it."""

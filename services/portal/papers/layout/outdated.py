@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
 from services.portal.papers.layout.blocks import Paragraph
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.scoring.ranking import ranking_history
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.queries.voting.ballot_queries import find_ballot_summary
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.engine.outdated_marks import OutdatedResult
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.engine.outdated_marks import OutdatedResult
 
 
 def outdated_warnings(data: DocumentData, kinds: Collection[str]) -> list[Paragraph]:

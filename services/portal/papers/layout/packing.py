@@ -5,10 +5,8 @@ from __future__ import annotations
 import io
 import unicodedata
 import zipfile
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
+from collections.abc import Iterable
+from typing import Final
 
 MAX_DOSSIER_BYTES: Final = 200_000_000
 """The maximum total size of a dossier's files, which exceeds what document management systems accept."""

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import io
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.tlog.notes import Checkpoint, unsigned
-
-if TYPE_CHECKING:
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.tlog.tiles import TileFolder
 
 SANDBOX_MARK: Final = "THỬ NGHIỆM – SỔ THỬ, không có giá trị"
 MAX_PROPERTY_LENGTH: Final = 255

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from services.portal.papers.layout.blocks import Block, Signature, Signatures
 from services.portal.papers.layout.letterheads import body_key
@@ -17,11 +17,7 @@ from services.portal.papers.layout.signers import (
 )
 from services.reporting.queries.pledge.pledge_queries import find_signer_role
 from services.reporting.queries.registry.body_names import DOTS, signer_title_for_organisation
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple[Block, ...]:

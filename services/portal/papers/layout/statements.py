@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from difflib import SequenceMatcher
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.papers.layout import blocks as b
 from services.reporting.queries.registry.body_names import SHORT_BLANK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 _NAME: Final = re.compile("\0([^\0]+)\0([^\0]+)\0")
 """What stands for a name in a text: a label and the code of its bearer. No text of the log has this character."""

@@ -7,14 +7,11 @@ that listing the documents is fast.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable
+from typing import Final
 
 from services.reporting.queries.year.audiences import list_participants
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 YEAR: Final = "ca-nam"
 """The subject of a document that covers the whole year."""

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import io
 import re
+from collections.abc import Sequence
 from copy import deepcopy
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from docx import Document
 from docx.enum.table import WD_TABLE_ALIGNMENT
@@ -14,21 +15,15 @@ from docx.enum.text import WD_ALIGN_PARAGRAPH, WD_LINE_SPACING
 from docx.oxml.ns import qn
 from docx.shared import Length, Mm, Pt, RGBColor
 from docx.text.paragraph import Paragraph
+lazy from docx.document import Document as Word
+lazy from docx.section import Section
+lazy from docx.table import Table, _Cell
 
 from services.portal.papers.layout import blocks as a
 from services.portal.papers.layout.packing import strip_timestamps, xml_safe
-from services.portal.papers.layout.provenance import MAX_PROPERTY_LENGTH
+from services.portal.papers.layout.provenance import MAX_PROPERTY_LENGTH, Provenance
 from services.portal.papers.layout.word_template import WIDTH, blank_document, create_xml_element
 from services.reporting.queries.registry.body_names import DOTS
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from docx.document import Document as Word
-    from docx.section import Section
-    from docx.table import Table, _Cell
-
-    from services.portal.papers.layout.provenance import Provenance
 
 _LETTERHEAD_WIDTHS: Final = (Mm(64), WIDTH - Mm(64))
 _QR_SIDE: Final = Mm(16)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from docx import Document
 from docx.enum.text import WD_ALIGN_PARAGRAPH
@@ -12,11 +13,7 @@ from docx.oxml import OxmlElement
 from docx.oxml.ns import qn
 from docx.shared import Mm, Pt
 from docx.styles.style import ParagraphStyle
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from docx.document import Document as Word
+lazy from docx.document import Document as Word
 
 FONT: Final = "Times New Roman"
 _TOP, _LEFT, _RIGHT = Mm(20), Mm(30), Mm(20)

@@ -8,20 +8,17 @@ from __future__ import annotations
 
 import io
 import re
+from collections.abc import Iterable, Iterator, Sequence
 from decimal import Decimal
 from itertools import accumulate, pairwise, zip_longest
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import xlsxwriter
 
 from services.portal.papers.layout import blocks as a
 from services.portal.papers.layout.packing import strip_timestamps, xml_safe
 from services.portal.papers.layout.row_heights import estimate_text_height, split_to_rows
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from services.portal.papers.layout.provenance import Provenance
+lazy from services.portal.papers.layout.provenance import Provenance
 
 _LETTERHEAD_WIDTHS: Final = (64, 96)
 """The column widths in millimetres of a sheet without a table: issuer on the left, state motto on the right."""

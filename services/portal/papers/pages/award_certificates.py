@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from services.portal.features.commendations.documents import commended_person
 from services.portal.papers.layout.certificates import Certificate
@@ -17,12 +18,8 @@ from services.reporting.queries.awards.award_queries import Award, read_awards
 from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.contracts import ballots as b
 from thidua.contracts.commendations import CommendationDecided
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class Conferred(NamedTuple):

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import takewhile
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards import decision_documents as decision
@@ -21,7 +22,12 @@ from services.portal.features.reports import documents as reports
 from services.portal.features.scoring import documents as scoring
 from services.portal.features.voting import documents as counting
 from services.portal.papers.layout import subjects
-from services.portal.papers.layout.blocks import Annex, Title, without_needless_notice
+from services.portal.papers.layout.blocks import (
+    Annex,
+    OfficialDocument,
+    Title,
+    without_needless_notice,
+)
 from services.portal.papers.layout.details import Details
 from services.portal.papers.layout.document_data import DocumentData
 from services.portal.papers.layout.outdated import outdated_warnings
@@ -31,13 +37,8 @@ from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.inspections import inspections
 from services.reporting.projections.pledge.pledges import launches
 from services.reporting.projections.year.cycles import steps
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Depends, Query, Request
 from fastapi.exceptions import RequestValidationError
@@ -13,7 +13,7 @@ from services.portal.core.desk.request_context import read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.core.routing import CYCLE_PAGE
+from services.portal.core.routing import CYCLE_PAGE, Site
 from services.portal.papers.layout.certificates import (
     LAYOUTS,
     Printing,
@@ -31,9 +31,6 @@ from services.portal.papers.pages.award_certificates import (
 from services.portal.papers.pages.downloads import download
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.portal.core.routing import Site
 
 _CERTIFICATES: Final = "/in-bang-khen"
 

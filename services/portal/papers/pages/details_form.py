@@ -2,23 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable
+from typing import NamedTuple
 
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.papers.layout.details import Details
+from services.portal.papers.layout.details import Blank, Details
 from services.portal.papers.layout.document_data import DocumentData
 from services.portal.papers.layout.subjects import YEAR, current_and_former_members
 from services.portal.papers.pages.award_certificates import award_certificates
-from services.portal.papers.pages.catalogue import build_document
+from services.portal.papers.pages.catalogue import DocumentKind, build_document
 from services.portal.papers.pages.dossier import CLUSTER_DOCUMENTS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.portal.papers.layout.details import Blank
-    from services.portal.papers.pages.catalogue import DocumentKind
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class DetailsForm(NamedTuple):

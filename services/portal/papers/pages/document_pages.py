@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Query, Request
 from fastapi.responses import HTMLResponse, RedirectResponse, Response
@@ -15,7 +15,7 @@ from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.papers.layout.certificates import LAYOUTS
 from services.portal.papers.layout.details import Details
 from services.portal.papers.layout.packing import MEDIA
-from services.portal.papers.layout.provenance import provenance_at_position
+from services.portal.papers.layout.provenance import Provenance, provenance_at_position
 from services.portal.papers.pages.award_certificates import conferred_awards
 from services.portal.papers.pages.catalogue import (
     DOCUMENT_KINDS,
@@ -34,12 +34,9 @@ from services.reporting.projections.evidence.signed_papers import list_signed_do
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.queries.awards.award_queries import read_awards
 from services.reporting.queries.registry.unit_queries import get_name_lookup
-
-if TYPE_CHECKING:
-    from services.archive.store import SealedLog
-    from services.portal.core.routing import Site
-    from services.portal.papers.layout.provenance import Provenance
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.archive.store import SealedLog
+lazy from services.portal.core.routing import Site
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _YEAR: Final = "{authority}/{cluster}/{year}"
 _COUNTING: Final = "bien-ban-kiem-phieu"

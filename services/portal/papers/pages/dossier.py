@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.papers.layout.blocks import (
     BulletList,
@@ -30,14 +31,10 @@ from services.reporting.queries.dossier_queries import list_dossiers
 from services.reporting.queries.registry.unit_queries import get_name_lookup
 from services.reporting.queries.scoring.score_queries import list_uploads_of_file
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.portal.papers.layout.details import Details
-    from services.portal.papers.layout.provenance import Provenance
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.portal.papers.layout.details import Details
+lazy from services.portal.papers.layout.provenance import Provenance
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _UNIT_DOCUMENTS: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
 CLUSTER_DOCUMENTS: Final = (

@@ -6,9 +6,10 @@ The paper is built as of both times and compared, so the rule needs no list of t
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards.proposal_documents import build_award_proposal_letter
@@ -20,13 +21,9 @@ from services.portal.papers.layout.subjects import YEAR
 from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult, TextChange
 from services.reporting.projections.typing_errors import list_typing_errors
 from services.reporting.queries.filed_papers import list_filed_papers
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _BUILDERS: Final = {"minutes": conference_minutes, "cluster-report": build_award_proposal_letter}
 _MAX_STOPS: Final = 16

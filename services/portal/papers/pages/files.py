@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from services.portal.papers.layout.packing import MEDIA
-from services.portal.papers.pages.catalogue import available_documents, build_document
+from services.portal.papers.pages.catalogue import DocumentKind, available_documents, build_document
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-    from services.portal.papers.layout.blocks import OfficialDocument
-    from services.portal.papers.layout.details import Details
-    from services.portal.papers.layout.provenance import Provenance
-    from services.portal.papers.pages.catalogue import DocumentKind
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.portal.papers.layout.blocks import OfficialDocument
+lazy from services.portal.papers.layout.details import Details
+lazy from services.portal.papers.layout.provenance import Provenance
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

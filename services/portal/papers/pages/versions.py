@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from services.reporting.projections.log.corrections import replacements_at_positions
-from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking
 from services.reporting.projections.voting.outdated import annulled_proposal_positions
 from services.reporting.queries.reports.report_queries import list_reports
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.portal.papers.layout.document_data import DocumentData
-    from services.reporting.projections.scoring.ranking import Ranking
+lazy from services.portal.papers.layout.document_data import DocumentData
 
 
 def of_entries(data: DocumentData, positions: Iterable[int | None]) -> list[int]:

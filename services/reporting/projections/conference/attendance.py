@@ -7,10 +7,11 @@ of the latest one, as it does when the judge rechecks a result.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from itertools import pairwise
 from operator import itemgetter
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.engine.columns import (
     boolean_column,
@@ -28,14 +29,10 @@ from services.reporting.projections.officers.leadership import presiding
 from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.conference.conferences import Conference
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.projections.conference.conferences import Conference
 
 attendance_lists = define_table(
     "attendance_lists",

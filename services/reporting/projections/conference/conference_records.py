@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     code_column,
@@ -14,11 +13,9 @@ from services.reporting.engine.columns import (
 )
 from services.reporting.engine.projection import Projection
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 recorded_votes = define_table(
     "recorded_votes",

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
 
 from services.reporting.engine.columns import (
     code_column,
@@ -17,7 +18,7 @@ from services.reporting.engine.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.conference.attendance import presider_before_late_takeover
 from services.reporting.projections.conference.conference_records import proceedings
@@ -25,14 +26,9 @@ from services.reporting.projections.officers.leadership import presiding_units
 from thidua.clock import local_day, parse_instant, start_of_local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 conferences = define_table(
     "conferences",

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
+
+lazy from sqlalchemy import Table
 
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.awards.awards import proposals
@@ -12,12 +14,8 @@ from services.reporting.projections.scoring.ranking import rankings
 from services.reporting.projections.voting.ballots import ballots
 from services.reporting.projections.year.cycles import MILESTONES, milestones
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from sqlalchemy import Table
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
 
 REDATING = Projection("redating", "Ngày hội nghị đã sửa", "Corrected dates of conferences", 1)
 """This projection has no tables of its own."""

@@ -7,8 +7,6 @@ and adding data to those tables would change them.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.engine.columns import (
     code_column,
     define_table,
@@ -18,11 +16,9 @@ from services.reporting.engine.columns import (
 )
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 file_signatures = define_table(
     "file_signatures",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     code_column,
@@ -15,14 +14,11 @@ from services.reporting.engine.columns import (
     timestamp_column,
 )
 from services.reporting.engine.projection import Projection
-from services.reporting.projections.log.timeline import find_timeline_entry
+from services.reporting.projections.log.timeline import TimelineEntry, find_timeline_entry
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 signed_papers = define_table(
     "signed_papers",

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.engine.columns import (
     code_column,
@@ -16,18 +17,13 @@ from services.reporting.engine.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
 from thidua.deciding.root_keys import is_root_key_name
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 keys = define_table(
     "keys",

@@ -9,9 +9,10 @@ reads.
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby, pairwise
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from sqlalchemy import Index, func, or_, select
 
@@ -31,14 +32,10 @@ from thidua.contracts.remedies import REMEDIES, Remedy, identifying_fields, with
 from thidua.contracts.secret_ballots import CredentialRegistered
 from thidua.contracts.units import KeyRotated, ReportSubmittedV3, ReportWithdrawn
 from thidua.contracts.withdrawal import Withdrawal
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 Action = Literal["published", "corrected", "withdrawn"]
 Change = Literal["corrected", "withdrawn", "superseded"]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     code_column,
@@ -17,9 +16,7 @@ from services.reporting.engine.columns import (
     timestamp_column,
 )
 from thidua.clock import local_day, parse_instant
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 timeline = define_table(
     "timeline",

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import define_table, position_column, text_column
 from services.reporting.engine.projection import Projection
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 parked = define_table(
     "parked",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.engine.columns import (
     code_column,
@@ -18,14 +18,11 @@ from services.reporting.engine.projection import Projection
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from thidua.refusals import Code, problem
-from thidua.words.terms import CLUSTER
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
-    from thidua.words.terms import Terms
+from thidua.words.terms import CLUSTER, Terms
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 refusals = define_table(
     "refusals",

@@ -7,7 +7,7 @@ so an entry's text can be hidden when it is read, by its position, without rebui
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from services.reporting.engine.columns import (
     code_column,
@@ -24,11 +24,9 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as sb
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from thidua.contracts import EventData
 
 _WORDS: Final = ("các từ để tìm kiếm, không dấu", "searchable words, without diacritics")
 search_names = define_table(

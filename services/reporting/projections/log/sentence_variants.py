@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.log.entries import timeline
@@ -16,21 +17,16 @@ from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
 from services.reporting.queries.voting.ballot_queries import list_ballots
 from services.reporting.queries.voting.slips import count_slips
 from services.reporting.queries.voting.void_reasons import translate_void_reason
+from thidua.contracts import EventData, wire_names
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
-from thidua.contracts import wire_names
 from thidua.language import Bilingual
 from thidua.words.events import EVENTS
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
-
-    _Found = Iterator[tuple[Row, Variant]]
+type _Found = Iterator[tuple[Row, Variant]]
 
 _COMPETENT_BODY: Final = Bilingual("Cấp có thẩm quyền", "The competent body")
 

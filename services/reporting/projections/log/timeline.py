@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from sqlalchemy import (
     ColumnElement,
@@ -20,7 +21,7 @@ from sqlalchemy import (
     values,
 )
 
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.log.corrections import Replacement, replacements_at_positions
@@ -48,20 +49,14 @@ from services.reporting.projections.voting.ballots import ballots
 from services.reporting.queries.registry.unit_queries import UnitNameLookup, get_name_lookup
 from services.reporting.queries.voting.ballot_queries import ballot_names
 from thidua.clock import format_instant, local_day, parse_instant
-from thidua.contracts import CONTRACTS
+from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts.base import format_points
 from thidua.contracts.units import AwardImportedV2
 from thidua.words.events import EVENTS
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
-    from thidua.words.terms import Terms
-    from thidua.words.years import YearKind
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.words.terms import Terms
+lazy from thidua.words.years import YearKind
 
 _HASH_PREFIX_LENGTH: Final = 4
 """

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from datetime import date
 from decimal import Decimal
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from thidua.clock import LOCAL, local_day, parse_instant
 from thidua.contracts import wire_names
@@ -19,14 +20,10 @@ from thidua.words.codes import WORDS
 from thidua.words.events import EVENTS, event_name
 from thidua.words.plurals import format_sentence
 from thidua.words.years import joint_name
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.queries.registry.unit_queries import UnitNameLookup
-    from thidua.language import Bilingual
-    from thidua.words.terms import Terms
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.queries.registry.unit_queries import UnitNameLookup
+lazy from thidua.language import Bilingual
+lazy from thidua.words.terms import Terms
 
 _LABEL_GROUPS: Final = {
     "office": ("office",),

@@ -6,9 +6,9 @@ It applies the same rules as the services that validate events.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     code_column,
@@ -37,13 +37,9 @@ from thidua.contracts import units as u
 from thidua.deciding.dated_officers import has_later_steps
 from thidua.deciding.officers import ActingOfficers, officers_on, years_as_of
 from thidua.deciding.registry import Frame, Registry
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 presiding = define_table(
     "presiding",

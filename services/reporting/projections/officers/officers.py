@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.engine.columns import (
     code_column,
@@ -16,7 +16,7 @@ from services.reporting.engine.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
@@ -24,11 +24,8 @@ from thidua.contracts.subject import parse_subject
 from thidua.deciding.evolve import with_officer
 from thidua.deciding.officers import STATUS_AFTER, OfficerDecision
 from thidua.deciding.registry import Frame, Officer
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 officer_steps = define_table(
     "officer_steps",

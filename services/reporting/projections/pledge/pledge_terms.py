@@ -8,7 +8,6 @@ published, and adding data to those tables would change them.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     code_column,
@@ -18,11 +17,9 @@ from services.reporting.engine.columns import (
 )
 from services.reporting.engine.projection import Projection
 from thidua.contracts import pledges as p
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 terms = define_table(
     "pledge_terms",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.engine.columns import (
     code_column,
@@ -17,16 +17,13 @@ from services.reporting.engine.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from thidua.contracts import pledges as p
 from thidua.contracts.base import format_points, next_year
 from thidua.contracts.remedies import identifying_fields
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from thidua.contracts import EventData
 
 pledges = define_table(
     "pledges",

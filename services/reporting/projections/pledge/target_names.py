@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.projections.pledge.pledges import drafts
 from thidua.contracts.pass_fail import is_pass_fail_limit
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def target_names(read: ReadSnapshot, cycle: str) -> dict[str, str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 from operator import itemgetter
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.engine.columns import (
     code_column,
@@ -18,12 +18,10 @@ from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.contracts import units as u
 from thidua.deciding.key_offices import KEY_OFFICE_EVENTS, key_office_changes, match_office
 from thidua.deciding.same_name import is_same_name, name_identity
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 recording_offices = define_table(
     "recording_offices",

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from services.reporting.engine.columns import (
     boolean_column,
@@ -27,14 +28,10 @@ from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.deciding.recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
 from thidua_server.rules.recording import is_event_about_unit, is_file_hash, units_concerned
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 State = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
 

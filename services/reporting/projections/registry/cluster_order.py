@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from services.reporting.engine.name_order import sorted_by_name
 from services.reporting.projections.registry.units import clusters
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def sort_by_cluster(read: ReadSnapshot, subjects: Iterable[str]) -> list[str]:

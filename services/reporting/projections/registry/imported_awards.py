@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.engine.columns import (
     code_column,
@@ -15,9 +15,7 @@ from services.reporting.engine.columns import (
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.registry.year_kinds import YearReading, imported_award_year
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 imported_awards = define_table(
     "imported_awards",

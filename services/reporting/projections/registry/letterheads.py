@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.engine.columns import (
     code_column,
@@ -13,12 +13,10 @@ from services.reporting.engine.columns import (
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 letterheads = define_table(
     "letterheads",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     code_column,
@@ -16,13 +15,10 @@ from services.reporting.engine.projection import Projection
 from services.reporting.projections.registry.units import clusters
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
-from thidua.words.terms import CLUSTER, by_name
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.words.terms import Terms
+from thidua.words.terms import CLUSTER, Terms, by_name
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 organisations = define_table(
     "organisations",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.engine.columns import (
     code_column,
@@ -15,14 +15,11 @@ from services.reporting.engine.columns import (
     position_column,
     text_column,
 )
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from thidua.deciding.registry import Restructuring
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from thidua.deciding.registry import Restructuring
 
 authorities = define_table(
     "authorities",

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import date
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from services.reporting.projections.honours import staff_years
 from services.reporting.projections.registry.organisations import (
@@ -14,11 +15,7 @@ from services.reporting.projections.registry.units import clusters, memberships
 from services.reporting.projections.year.cycles import cycles
 from thidua.contracts import units as u
 from thidua.words.years import CALENDAR, SCHOOL, YEAR_KINDS, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 YEAR_FIELDS: Final = frozenset({"year", "for_year", "first", "until"})
 """The names under which events hold the number of a year. Some events have a date of the same name."""

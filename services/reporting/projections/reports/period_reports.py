@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.engine.columns import (
     code_column,
     define_table,
@@ -16,11 +14,9 @@ from services.reporting.engine.columns import (
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 period_reports = define_table(
     "period_reports",

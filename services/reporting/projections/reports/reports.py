@@ -6,8 +6,6 @@ They are registered in the scores read model. Moving them to another would chang
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.engine.columns import (
     code_column,
     define_table,
@@ -18,11 +16,9 @@ from services.reporting.engine.columns import (
     timestamp_column,
 )
 from services.reporting.projections.reports.sent_reports import current_report
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from thidua.contracts import units as u
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from thidua.contracts import units as u
 
 reports = define_table(
     "reports",

@@ -7,8 +7,6 @@ the report that remains after a withdrawal.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.engine.columns import (
     code_column,
     define_table,
@@ -22,10 +20,8 @@ from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding.rule_versions import WITHDRAWAL_RESTORES_REPORT_SINCE
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
 
 sent_reports = define_table(
     "sent_reports",

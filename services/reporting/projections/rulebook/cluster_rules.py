@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.engine.columns import (
     code_column,
     date_column,
@@ -16,10 +14,8 @@ from services.reporting.engine.columns import (
 )
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
 
 group_regulations = define_table(
     "group_regulations",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable
 
 from services.reporting.engine.columns import (
     code_column,
@@ -14,11 +14,7 @@ from services.reporting.engine.columns import (
 )
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 requirements = define_table(
     "requirements",

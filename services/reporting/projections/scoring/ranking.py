@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from services.reporting.engine.columns import (
     code_column,
@@ -33,12 +33,10 @@ from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 rankings = define_table(
     "rankings",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.reporting.engine.batch_snapshot import BatchSnapshot
 from services.reporting.engine.columns import (
@@ -27,11 +27,9 @@ from services.reporting.queries.scoring.score_queries import (
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua_server.rules.points import Exemption
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 ranking_reasons = define_table(
     "ranking_reasons",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 from services.reporting.projections.scoring.scores import (
     findings,
@@ -12,10 +11,8 @@ from services.reporting.projections.scoring.scores import (
 from thidua.contracts.base import format_points
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 from thidua_server.rules.points import Score
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
 
 
 def put_points_change(

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from decimal import Decimal
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.reports.reports import (
     on_report_restored,
@@ -38,13 +39,8 @@ from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 from thidua_server.rules.points import sum_for_unit
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from thidua.contracts.rulebook import ScoringTableV4
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from thidua.contracts.rulebook import ScoringTableV4
 
 SCORES = Projection(
     "scores",

@@ -7,7 +7,6 @@ It never contains a voter's choice, because the log does not.
 from __future__ import annotations
 
 from itertools import count
-from typing import TYPE_CHECKING
 
 from services.reporting.engine.columns import (
     boolean_column,
@@ -22,15 +21,12 @@ from services.reporting.engine.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.rounds import places
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.rows import BufferedRows, Row
 
 elections = define_table(
     "elections",

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from math import inf
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import Any, Final, get_args
 
 from services.reporting.engine.columns import (
     code_column,
@@ -37,13 +38,9 @@ from services.reporting.projections.voting.ties import ties
 from services.reporting.queries.registry.members import list_year_members
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows, Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows, Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 annulments = define_table(
     "annulments",

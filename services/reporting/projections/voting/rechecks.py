@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.engine.columns import (
     code_column,
@@ -14,10 +14,8 @@ from services.reporting.engine.columns import (
 from services.reporting.engine.projection import Projection
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.projected_entry import ProjectedEntry
+lazy from services.reporting.engine.rows import BufferedRows
 
 _KIND = ("loại kết quả", "kind of result")
 _NAME = ("cuộc bỏ phiếu, danh hiệu hoặc hội nghị", "ballot, title or conference")

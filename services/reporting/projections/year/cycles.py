@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import Any, Final, cast
 
 from services.reporting.engine.columns import (
     code_column,
@@ -16,7 +16,7 @@ from services.reporting.engine.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.pledge.pledges import is_continued, pledges
@@ -29,12 +29,9 @@ from thidua.contracts.base import next_year
 from thidua.contracts.remedies import identifying_fields
 from thidua.contracts.scoring import ScoresAgreed
 from thidua.deciding.registry import Frame
-
-if TYPE_CHECKING:
-    from services.reporting.engine.projected_entry import ProjectedEntry
-    from services.reporting.engine.rows import BufferedRows
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
+lazy from services.reporting.engine.rows import BufferedRows
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts import EventData
 
 cycles = define_table(
     "cycles",

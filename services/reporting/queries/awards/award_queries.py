@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from services.reporting.projections.awards.awards import awards, notices, proposals, state_titles
 from services.reporting.projections.commendations import commendations
@@ -16,10 +16,8 @@ from services.reporting.queries.awards.progress_queries import (
 )
 from thidua.contracts.subject import parse_subject
 from thidua_server.rules.award_progress import AwardProgress
-
-if TYPE_CHECKING:
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.projections.rulebook.rules import cycle_regulation
 from services.reporting.queries.awards.progress_queries import council_sessions
 from thidua_server.rules.awards import CouncilVote, has_council_approved
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.voting.conclusion import Wording
-    from thidua.contracts.rulebook import Council
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.queries.voting.conclusion import Wording
+lazy from thidua.contracts.rulebook import Council
 
 
 class CouncilResult(NamedTuple):

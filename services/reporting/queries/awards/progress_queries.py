@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import date
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.reporting.projections.awards.awards import (
     awards,
@@ -38,12 +39,8 @@ from thidua_server.rules.award_progress import (
     award_progress,
 )
 from thidua_server.rules.awards import council_votes_in_force
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _BEGINNINGS: Final = (proposals, dossiers, awards)
 """A year without a row in one of these tables has no way to an award yet."""

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.projections.awards.awards import awards
 from services.reporting.projections.commendations import commendations
@@ -26,12 +27,8 @@ from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.scoring.ranking import standings
 from thidua.deciding.same_name import is_same_name, name_identity
 from thidua.words.years import CALENDAR, YearKind
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class AwardCount(NamedTuple):

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from services.reporting.projections.awards.awards import awards
 from services.reporting.projections.rulebook.rules import cycle_regulation
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.year.cycles import Cycle
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.projections.year.cycles import Cycle
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.reporting.projections.conference.conferences import (
     Conference,
@@ -19,10 +19,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
 from thidua_server.rules.meetings import MeetingKind, had_vacancy, meeting_kind
-
-if TYPE_CHECKING:
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _COLUMNS_OF_MILESTONE: Final = {
     MILESTONES[b.ConferenceConvened]: ("convened", "position"),

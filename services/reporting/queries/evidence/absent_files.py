@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
 
 from services.reporting.projections.scoring.scores import evidence
 from services.reporting.projections.takedowns import cited_files, files_taken_down
 from thidua.contracts.subject import parse_subject
 from thidua_server.rules.file_access import citation_reaches
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def list_absent_files(read: ReadSnapshot, office: str, subjects: set[str]) -> set[tuple[str, str]]:

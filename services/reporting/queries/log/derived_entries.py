@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from sqlalchemy import select
 
 from services.reporting.projections.log.entries import timeline
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import service_source
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 SERVICE_SOURCES: Final = tuple(service_source(service) for service in SERVICES)
 

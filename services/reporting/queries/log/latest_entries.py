@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
 from sqlalchemy import func, select
 
 from services.reporting.projections.log.entries import timeline
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def last_recorded_position(

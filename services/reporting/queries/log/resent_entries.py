@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Sequence
+from typing import NamedTuple
 
 from services.reporting.projections.log.entries import timeline
 from thidua.contracts import wire_names
 from thidua.contracts.units import LogRestored
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class AnnouncedRestore(NamedTuple):

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable, Iterator
 from functools import cache
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from sqlalchemy import case, func, select
+from sqlalchemy import ColumnElement, Table, case, func, select
 
-from services.reporting.engine.full_text import build_match_condition
+from services.reporting.engine.full_text import SearchPhrase, build_match_condition
 from services.reporting.engine.name_order import name_key
 from services.reporting.engine.search_tokens import (
+    SearchQuery,
     contains_phrase,
     event_type_token,
     title_token,
@@ -17,22 +19,13 @@ from services.reporting.engine.search_tokens import (
 )
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.search_index import search_entries, search_names
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.log.timeline import TimelineEntry, timeline_entries_at_positions
 from services.reporting.projections.registry.changed_names import name_versions
 from services.reporting.projections.registry.units import clusters, unit_names
 from services.reporting.projections.year.cycles import cycles
 from thidua.words.events import EVENTS, event_name
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-
-    from sqlalchemy import ColumnElement, Table
-
-    from services.reporting.engine.full_text import SearchPhrase
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.search_tokens import SearchQuery
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class FoundEntry(NamedTuple):

@@ -7,7 +7,9 @@ It is built from the timeline read model.
 from __future__ import annotations
 
 from array import array
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from typing import NamedTuple
 
 from sqlalchemy import Text, case, cast, func, select
 
@@ -16,12 +18,7 @@ from services.reporting.projections.log.parked import parked
 from thidua.clock import parse_instant
 from thidua.contracts import wire_names
 from thidua.deciding.state import touching
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from datetime import datetime
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class SubjectIndex(NamedTuple):

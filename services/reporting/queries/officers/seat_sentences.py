@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple, assert_never
+from collections.abc import Iterable
+from typing import NamedTuple, assert_never
 
 from services.reporting.projections.voting.ballots import ballots
 from thidua.deciding.registry import Frame
 from thidua.language import Bilingual
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua_server.rules.seats import Seat
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua_server.rules.seats import Seat
 
 
 class Vacancy(NamedTuple):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from datetime import date
 
 from services.reporting.projections.officers.leadership import (
     officers_day,
@@ -21,11 +21,7 @@ from thidua.contracts import ballots as b
 from thidua.deciding.officers import STATUS_AFTER
 from thidua.deciding.registry import Frame
 from thidua_server.rules.seats import Seat, Term, seats_on
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def read_seats(read: ReadSnapshot, cycle: str, day: date | None = None) -> list[Seat]:

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
 
 from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.pledge.pledges import drafts, is_continued, pledges
 from services.reporting.projections.rulebook.rules import cycle_regulation
 from thidua_server.rules.pledge import is_in_force_by_deadline
-
-if TYPE_CHECKING:
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def current_draft(read: ReadSnapshot, cycle: str) -> Row | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from math import inf
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from services.reporting.projections.log.entries import last_arrival_time, snapshot_day
 from services.reporting.projections.officers.officers import officer_steps
@@ -28,10 +28,8 @@ from services.reporting.queries.year.audiences import list_participants
 from thidua.clock import local_day
 from thidua.contracts.base import format_points, next_year
 from thidua.contracts.pass_fail import is_pass_fail
-
-if TYPE_CHECKING:
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

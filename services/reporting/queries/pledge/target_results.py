@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.projections.pledge.pledge_terms import find_pledge_year_range
 from services.reporting.projections.pledge.pledges import results
@@ -16,12 +17,8 @@ from thidua.contracts.base import next_year
 from thidua.contracts.pass_fail import FAILED, PASSED, is_pass_fail_limit
 from thidua.contracts.subject import parse_subject
 from thidua_server.rules.pledge import target_applies
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class ReportedValue(NamedTuple):

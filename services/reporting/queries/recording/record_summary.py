@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.recording.records import open_disputes, paper_records
-
-if TYPE_CHECKING:
-    from collections.abc import Container
-
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

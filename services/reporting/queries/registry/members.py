@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import date
-from typing import TYPE_CHECKING
 
 from services.reporting.projections.registry.organisations import cluster_organisations
 from services.reporting.projections.registry.units import memberships, units
@@ -18,12 +18,8 @@ from thidua.deciding.registry import (
     nearest_day_of_year,
 )
 from thidua_server.rules.joining import joining_days
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def read_registry(read: ReadSnapshot, subject: str) -> Registry:

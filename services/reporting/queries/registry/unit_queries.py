@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
 from math import inf
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+
+lazy from sqlalchemy import Table
 
 from services.reporting.engine.name_order import name_key
 from services.reporting.engine.projected_entry import format_log_time
@@ -26,14 +29,8 @@ from services.reporting.projections.registry.units import (
 )
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.registry import Name, last_day_as_member, name_on
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sqlalchemy import Table
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _MAX_PARTIAL_LOADS: Final = 3
 _NAME_COLUMNS: Final = ("unit", "valid_from", "name_vi", "short_vi", "name_en")

@@ -6,7 +6,9 @@ Before judge version 12, an event that waited in a program's outbox could replac
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Sequence
+from decimal import Decimal
+from typing import NamedTuple
 
 from services.reporting.projections.log.corrections import Removal, list_removals, repeated_items
 from services.reporting.projections.log.entries import timeline
@@ -19,13 +21,8 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import service_of
 from thidua.deciding.late_deliveries import REPLACEABLE
 from thidua.deciding.rule_versions import LATE_DELIVERY_REFUSED_SINCE
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from decimal import Decimal
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class LostPoints(NamedTuple):

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.projections.evidence.signed_papers import signed_papers
 from services.reporting.projections.reports.period_reports import period_reports
 from services.reporting.projections.reports.reports import reports
 from services.reporting.projections.reports.sent_reports import sent_reports
-
-if TYPE_CHECKING:
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def submitted_reports(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.reporting.projections.recording.offices import find_office
 from services.reporting.projections.rulebook.rules import cycle_regulation
@@ -14,10 +14,8 @@ from services.reporting.queries.registry.body_names import (
 )
 from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.deciding.same_name import is_same_name
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts.rulebook import TitleV2
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts.rulebook import TitleV2
 
 THE_AUTHORITY: Final = "Cơ quan chủ trì"
 THE_CLUSTER: Final = ("Cụm thi đua", "Khối thi đua")

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterator
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import groupby
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.reporting.projections.evidence.file_signatures import read_signature_states
 from services.reporting.projections.officers.leadership import judge_versions
@@ -34,7 +35,7 @@ from services.reporting.queries.registry.members import read_joining_days
 from services.reporting.queries.reports.report_queries import find_report, submitted_reports
 from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import format_points
-from thidua.contracts.rulebook import Deadlines
+from thidua.contracts.rulebook import Deadlines, ScoringTableV4
 from thidua.deciding.rule_versions import DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE
 from thidua.text import display_date, display_number
 from thidua.words.codes import WORDS
@@ -47,13 +48,8 @@ from thidua_server.rules.points import (
     scores_in_force,
     sum_for_unit,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts.rulebook import ScoringTableV4
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable, Mapping
 from decimal import Decimal
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.scores import claims, sheets
 from thidua_server.rules.points import sum_for_unit
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts.rulebook import ScoringTableV4
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts.rulebook import ScoringTableV4
 
 
 class SelfScore(NamedTuple):

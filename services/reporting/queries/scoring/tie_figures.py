@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from services.reporting.projections.scoring.ranking import rulebook_of_ranking
+from services.reporting.projections.scoring.ranking import RankedUnit, Ranking, rulebook_of_ranking
 from services.reporting.queries.scoring.score_queries import read_reporting, read_unit_scores
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-    from thidua.contracts.rulebook import TieRule
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts.rulebook import TieRule
 
 
 class TieFigures(NamedTuple):

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
-if TYPE_CHECKING:
-    from services.reporting.projections.scoring.ranking import RankedUnit
-    from services.reporting.queries.voting.conclusion import Wording
-    from thidua.contracts.rulebook import ScoringTableV4
+lazy from services.reporting.projections.scoring.ranking import RankedUnit
+lazy from services.reporting.queries.voting.conclusion import Wording
+lazy from thidua.contracts.rulebook import ScoringTableV4
 
 Column = Literal["base", "bonus", "minus", "total"]
 Reason = Literal["scaling", "cap", "change", "deduction", "floor"]

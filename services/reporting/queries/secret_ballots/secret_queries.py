@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.reporting.projections.secret_ballots.secret_ballots import (
     credentials,
@@ -16,11 +16,8 @@ from thidua.contracts import secret_ballots as s
 from thidua.voting.archive import roll_text
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import places, trustees_of
-
-if TYPE_CHECKING:
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _UNOPENED_STATES: Final = ("drafted", "fixed")
 

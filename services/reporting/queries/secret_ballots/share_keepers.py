@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.secret_ballots.secret_ballots import elections
@@ -11,9 +9,7 @@ from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.contracts.secret_ballots import TrusteeCommitted
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.same_name import is_same_name
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def key_keeper(read: ReadSnapshot, authority: str, kid: str, position: int) -> str | None:

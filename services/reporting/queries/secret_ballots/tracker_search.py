@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from services.reporting.queries.secret_ballots.secret_queries import (
     find_secret_election,
     list_vote_trackers,
 )
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 MIN_PREFIX_LENGTH: Final = 8
 """The minimum length of a tracker prefix in a search. Its 48 bits identify one vote in any ballot box."""

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from services.reporting.projections.conference.conference_records import (
     VoteRecord,
@@ -25,12 +26,8 @@ from services.reporting.queries.secret_ballots.secret_queries import (
 )
 from thidua.contracts.subject import parse_subject
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def ballot_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> dict[str, str]:

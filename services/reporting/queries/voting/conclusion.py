@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Callable
+from typing import Protocol
 
 from thidua.words.plurals import format_count, noun_for
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.reporting.projections.voting.ties import Tie
-    from services.reporting.queries.voting.ballot_queries import Ballot
+lazy from services.reporting.projections.voting.ties import Tie
+lazy from services.reporting.queries.voting.ballot_queries import Ballot
 
 
 class Wording(Protocol):

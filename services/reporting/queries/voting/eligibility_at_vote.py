@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.nominations import eligibility_changes
 from services.reporting.projections.voting.ballots import ballots
-
-if TYPE_CHECKING:
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def eligibility_at_the_vote(read: ReadSnapshot, cycle: str) -> dict[tuple[str, str], Row]:

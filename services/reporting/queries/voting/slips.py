@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from services.reporting.queries.secret_ballots.secret_queries import registered_units
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from services.reporting.queries.voting.ballot_queries import Ballot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.queries.voting.ballot_queries import Ballot
 
 
 @dataclass(frozen=True, slots=True)

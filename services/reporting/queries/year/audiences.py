@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.reporting.projections.officers.leadership import read_judge_version
 from services.reporting.projections.scoring.ranking import standings
@@ -12,9 +12,7 @@ from services.reporting.queries.registry.members import list_year_members, read_
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.registry import Frame, active_members, members_since
-
-if TYPE_CHECKING:
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _RESULTS: Final = frozenset(
     kind.word()

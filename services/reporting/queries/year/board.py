@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from datetime import date
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from datetime import date, datetime
 
 from services.reporting.projections import inspections
 from services.reporting.projections.conference.conferences import conferences
@@ -50,14 +50,9 @@ from thidua.clock import local_day
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
 from thidua.deciding.registry import Frame
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from datetime import datetime
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from thidua.contracts.base import Deadline
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
+lazy from thidua.contracts.base import Deadline
 
 
 def last_valid_day(deadline: Deadline | None) -> date | None:

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import Final
+
+lazy from sqlalchemy import Table
 
 from services.reporting.projections.awards.awards import awards, council_votes, notices
 from services.reporting.projections.conference.conferences import reviews
@@ -13,12 +15,8 @@ from services.reporting.projections.rulebook.rules import parse_rulebook, rulebo
 from services.reporting.projections.year.cycles import MILESTONES, conclusion_time
 from services.reporting.queries.conference.standing import read_milestone_rows
 from thidua.clock import format_instant, local_day, parse_instant, start_of_local_day
-
-if TYPE_CHECKING:
-    from sqlalchemy import Table
-
-    from services.reporting.engine.rows import Row
-    from services.reporting.engine.snapshot import ReadSnapshot
+lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _OWN_DATES: Final[dict[str, tuple[Table, str, dict[str, object]]]] = {
     "mid-year-review": (reviews, "held_on", {}),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.common.installation.home_folder import RECORD
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE
@@ -11,12 +11,8 @@ from thidua.errors import RejectError, SettingsError
 from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.bucket import BucketAddress
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.common.installation.store_address import StoreAddress
-    from services.tools.installing.provisioning.replication import Hosts
+lazy from services.common.installation.store_address import StoreAddress
+lazy from services.tools.installing.provisioning.replication import Hosts
 
 
 class HostsNotReadyError(RejectError):

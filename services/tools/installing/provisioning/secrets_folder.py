@@ -8,10 +8,11 @@ access list is regenerated from the existing passwords, so that a new release's 
 from __future__ import annotations
 
 import os
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from urllib.parse import urlsplit
 
 from services.common.access.mode import (
@@ -72,9 +73,6 @@ from thidua.file_presence import exists, glob
 from thidua.language import both, concat
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.log_keys import LOG_KEYS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 APPLICATION_UID: Final = 10001
 """The user id of the services in their containers."""

@@ -11,18 +11,16 @@ import asyncio
 import shutil
 import subprocess
 import sys
+from collections.abc import Callable
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.tools.installing.servers.pins import Lock, Package
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.operating_system import locked
 from thidua_server.service.embedded_redis import NoServerError, installed_server
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 DEFAULT_SERVER: Final = "valkey-9"
 RECEIPT: Final = "installed.txt"

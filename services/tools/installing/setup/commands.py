@@ -7,7 +7,7 @@ import re
 import sys
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import httpx
 import typer
@@ -41,7 +41,7 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
 from thidua.client.answers import NoVerdictError, naming_certificate, read_answer
 from thidua.client.client_proof import ClientProof
-from thidua.client.door_client import DoorClient, unreachable_error
+from thidua.client.door_client import DoorClient, Publisher, unreachable_error
 from thidua.client.identity import DEFAULT_URL
 from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
@@ -52,9 +52,6 @@ from thidua.language import both, concat, join
 from thidua.network import Transport
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from thidua.client.door_client import Publisher
 
 DEFAULT_SITE: Final = f"http://{LOOPBACK}:8080"
 _REPLACED: Final = "Khóa bị mất, đã thay bằng khóa mới"

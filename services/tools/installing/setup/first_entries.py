@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from pathlib import Path
 
 from services.tools.installing.new_log import (
     genesis_time_ms,
@@ -22,12 +23,7 @@ from services.tools.installing.setup.identity import (
 from thidua.atomic_files import sync_folders
 from thidua.contracts.units import RecordingOfficeNamed
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from thidua.client.invitation_link import InvitationLink
+lazy from thidua.client.invitation_link import InvitationLink
 
 
 def initialise_log(

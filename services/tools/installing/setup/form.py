@@ -7,10 +7,11 @@ import secrets
 import socket
 import threading
 import unicodedata
+from collections.abc import Callable, Mapping
 from concurrent.futures import Future
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import uvicorn
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
@@ -24,6 +25,7 @@ from starlette.responses import (
     Response,
 )
 from starlette.routing import Route
+lazy from starlette.requests import Request
 
 from services.caretaker.health.awaited_setup import NOT_SET_UP, SHOW_LINK
 from services.common.access.mode import ACCESS, Mode
@@ -41,13 +43,7 @@ from thidua.client.invitation import JOIN_PATH, SETUP_PATH
 from thidua.contracts.units import RecordingOfficeNamed
 from thidua.language import Language, in_language
 from thidua.release import development_warning
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from starlette.requests import Request
-
-    from thidua.client.invitation_link import InvitationLink
+lazy from thidua.client.invitation_link import InvitationLink
 
 _HERE: Final = Path(__file__).parent
 _STYLESHEET: Final = Path(rendering.__file__).parent / "static" / "thidua.css"

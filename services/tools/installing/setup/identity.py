@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping
+from typing import Final
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -14,9 +15,6 @@ from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.text import search_form
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 ORIGIN: Final = "THIDUA_ORIGIN"
 AUTHORITY: Final = "THIDUA_AUTHORITY"

@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from services.tools.refusals import describe_refusal
-from thidua.client.door_client import DoorClient
+from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.invitation import SETUP_PATH
 from thidua.client.invitation_link import InvitationLink
 from thidua.clock import parse_instant
 from thidua.errors import RejectError, RetryError
 from thidua.language import Message, both
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.client.door_client import Publisher
-    from thidua.contracts import EventData
+lazy from thidua.contracts import EventData
 
 
 class InvitationRefusedError(RejectError):

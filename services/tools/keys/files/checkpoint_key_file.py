@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from pathlib import Path
 
 from services.archive.signer import parse_checkpoint_signer
 from services.caretaker.backups.verified_log import KeyMismatchError
@@ -13,13 +14,8 @@ from thidua.file_presence import exists
 from thidua.ownership import copy_owner
 from thidua.tlog.log_keys import LOG_KEYS, update_policy_file, write_log_keys
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from thidua.signing import SigningKey
-    from thidua.tlog.notes import NoteKey, NoteSigner
+lazy from thidua.signing import SigningKey
+lazy from thidua.tlog.notes import NoteKey, NoteSigner
 
 
 def load_held_keys(folder: Path, log_keys: Sequence[NoteKey]) -> NoteSigner | None:

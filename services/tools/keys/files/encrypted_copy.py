@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import io
 import tarfile
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from unicodedata import normalize
 
 import typer
@@ -24,9 +25,6 @@ from thidua.errors import RejectError
 from thidua.language import both, english
 from thidua.tlog.faults import ArchiveFaultError
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 ENCRYPTED_KEYS: Final = "keys.tar.gpg"
 MIN_PASSPHRASE_LENGTH: Final = 20

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.caretaker.backups.manifest import check_files, read_keys_manifest
-from services.caretaker.backups.verified_log import KeyMismatchError
+from services.caretaker.backups.verified_log import KeyMismatchError, LogToRestore
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.common.installation.suggestions import operator_command
@@ -19,15 +21,9 @@ from thidua.deciding.log_index import service_key_id, service_source
 from thidua.deciding.service_keys import find_service_kid
 from thidua.file_presence import exists
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from services.caretaker.backups.redis_state import RedisSnapshot
-    from services.caretaker.backups.verified_log import LogToRestore
-    from thidua.signing import SigningKey
-    from thidua.tlog.notes import NoteKey, NoteSigner
+lazy from services.caretaker.backups.redis_state import RedisSnapshot
+lazy from thidua.signing import SigningKey
+lazy from thidua.tlog.notes import NoteKey, NoteSigner
 
 _INACTIVE_DOOR_KEY: Final = both(
     "door.pem không có hiệu lực trong sổ này, cổng sẽ không ký biên nhận: sau khi khôi phục và khởi động, hãy chạy thidua log replace-door-key",

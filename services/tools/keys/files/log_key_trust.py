@@ -6,23 +6,18 @@ An archive's own list of keys is never believed. It can only stop a command, or 
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.tlog.key_fingerprint import OtherKeysError, has_fingerprint
 from thidua.tlog.log_keys import LOG_KEYS, is_superseded, parse_log_keys
-from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
+from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from thidua.tlog.notes import NoteKey
-    from thidua_server.service.commit_point import CommitPoint
+lazy from thidua_server.service.commit_point import CommitPoint
 
 
 class OutdatedKeysError(RejectError):

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import httpx
 import typer
@@ -21,9 +22,6 @@ from thidua.errors import RejectError, RetryError
 from thidua.file_presence import exists, is_dir
 from thidua.language import both, concat
 from thidua.network import Transport
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 ROOT_KEY_FILE: Final = "root.pem"
 RootKey = Annotated[

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from contextlib import ExitStack
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -32,7 +32,7 @@ from services.tools.keys.key_replacement import describe_last_replacement
 from services.tools.keys.replace_keys import steps
 from services.tools.keys.replace_keys.progress import Progress, Stage
 from services.tools.keys.replace_keys.signing_keys import fetch_root_keys
-from services.tools.keys.replace_keys.systems import ComposeSystem, ServedSystem
+from services.tools.keys.replace_keys.systems import ComposeSystem, ServedSystem, System
 from services.tools.keys.replace_keys.wording import describe_plan, describe_result
 from services.tools.options import DEFAULT_DATA, Data, parse_place
 from services.tools.running.runtime.compose_host import ComposeHost
@@ -44,9 +44,6 @@ from thidua.cli.terminal import echo, localised
 from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join
-
-if TYPE_CHECKING:
-    from services.tools.keys.replace_keys.systems import System
 
 
 class UnusableFolderError(RejectError):

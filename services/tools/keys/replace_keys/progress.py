@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from enum import IntEnum
-from typing import TYPE_CHECKING, Self
+from pathlib import Path
+from typing import Self
 
 from pydantic import BaseModel, ConfigDict
 
@@ -11,9 +12,6 @@ from services.common.installation.founding_record import UNFINISHED_REPLACEMENT
 from thidua.atomic_files import write_whole
 from thidua.file_presence import exists
 from thidua.ownership import copy_owner
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 class Stage(IntEnum):

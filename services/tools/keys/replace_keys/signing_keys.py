@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from itertools import count
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.home_folder import load_or_create_key
@@ -26,16 +27,11 @@ from thidua.deciding.root_keys import is_root_key_name
 from thidua.file_presence import exists, glob
 from thidua.operating_system import sync_folder
 from thidua.ownership import copy_owner
-from thidua.signing import Algorithm
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from services.common.installation.founding_record import GenesisRecord
-    from thidua.contracts import EventData
-    from thidua.deciding.registry import Key
-    from thidua.signing import SigningKey
+from thidua.signing import Algorithm, SigningKey
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.common.installation.founding_record import GenesisRecord
+lazy from thidua.contracts import EventData
+lazy from thidua.deciding.registry import Key
 
 _REASON: Final = "Thay mọi khóa của máy chủ"
 

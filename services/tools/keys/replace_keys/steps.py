@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from services.archive.store import ArchiveLockedError, SealedLog
 from services.common.installation.founding_record import UNFINISHED_REPLACEMENT, GenesisRecord
@@ -22,11 +22,7 @@ from thidua.cli.progress import progress_bar
 from thidua.cli.terminal import echo
 from thidua.file_presence import exists
 from thidua.language import both, join
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.keys.replace_keys.systems import System
+lazy from services.tools.keys.replace_keys.systems import System
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,10 +6,11 @@ import os
 import shlex
 import subprocess
 import sys
-from contextlib import contextmanager, nullcontext
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
 
 from services.common.access.mode import ACCESS, read_mode
 from services.common.installation.retired_secrets import RetiredSecrets, hash_passwords
@@ -29,10 +30,6 @@ from thidua.cli.answers import note
 from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from contextlib import AbstractContextManager
 
 _AGAIN: Final = both("Chạy lại đúng lệnh này.", "Run this same command again.")
 

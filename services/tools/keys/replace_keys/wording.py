@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
+from pathlib import Path
 
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.founding_record import GenesisRecord
@@ -13,13 +14,8 @@ from services.tools.keys.root_grants import RootGrants
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.language import both, concat, labelled
 from thidua.tlog.key_fingerprint import key_fingerprint
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from services.tools.keys.replace_keys.systems import System
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.tools.keys.replace_keys.systems import System
 
 
 def describe_plan(system: System, copy: Path, *, keeps_root_key: bool) -> Iterator[str]:

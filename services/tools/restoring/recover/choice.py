@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from datetime import datetime
+from pathlib import Path
+from typing import Final
 
 from services.caretaker.backups.checking import verify_backup
 from services.caretaker.backups.create import CONFIGURATION
@@ -16,12 +19,13 @@ from services.tools.keys.files.log_key_trust import Claim, choose_log_keys
 from services.tools.restoring.recover.histories import (
     Backup,
     Damaged,
+    History,
     current_history,
     read_histories,
 )
 from services.tools.restoring.recover.lost_keys import RestoredKeys
 from services.tools.restoring.recover.remains import DAMAGE, salvage_without_manifest
-from services.tools.restoring.recover.sources import format_moment
+from services.tools.restoring.recover.sources import Source, format_moment
 from thidua.cli.answers import note
 from thidua.cli.progress import progress_bar
 from thidua.clock import from_ms
@@ -29,16 +33,8 @@ from thidua.errors import RejectError
 from thidua.language import both, concat, join
 from thidua.log import read_entry
 from thidua.tlog.log_keys import read_log_keys
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from services.tools.restoring.recover.histories import History
-    from services.tools.restoring.recover.keys_copy import KeysCopy
-    from services.tools.restoring.recover.sources import Source
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 
 _FAILURES: Final = (*DAMAGE, *VERIFICATION_ERRORS)
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 import shlex
+from collections.abc import Mapping
 from contextlib import ExitStack, suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import typer
 from sqlalchemy.exc import SQLAlchemyError
@@ -26,11 +27,12 @@ from services.tools.restoring.recover.findings import Findings, read_files, read
 from services.tools.restoring.recover.keys_copy import KeysCopy, is_keys_copy, open_keys
 from services.tools.restoring.recover.own_log import InstalledError, verify_own_log
 from services.tools.restoring.recover.planning import Request, choose_vault_backup, make_plan
-from services.tools.restoring.recover.site_settings import choose_settings
+from services.tools.restoring.recover.site_settings import SiteSettings, choose_settings
 from services.tools.restoring.recover.sites import (
     BackupFolders,
     ComposeSite,
     ServedSite,
+    Site,
     stop_rehearsal,
     trust_certificates,
 )
@@ -47,13 +49,7 @@ from thidua.file_presence import exists, is_file
 from thidua.language import both, concat
 from thidua.temporary import temporary_folder
 from thidua.tlog.faults import ArchiveFaultError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.tools.restoring.recover.plan import Plan
-    from services.tools.restoring.recover.site_settings import SiteSettings
-    from services.tools.restoring.recover.sites import Site
+lazy from services.tools.restoring.recover.plan import Plan
 
 _BUCKETS: Final = {
     "THIDUA_BACKUP_BUCKET_URL": "backup_bucket_url",

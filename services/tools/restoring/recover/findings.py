@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.common.installation.recovery_mark import RECOVERY_MARK
@@ -18,13 +19,9 @@ from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.tiles import TILES
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.tools.restoring.recover.sites import Site
-    from services.tools.restoring.repair.stores import Stores
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from services.tools.restoring.recover.sites import Site
+lazy from services.tools.restoring.repair.stores import Stores
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 _PAGE: Final = 1000
 _KEY_FILES: Final = (

@@ -7,30 +7,31 @@ new one's first, but hold a history that was given up.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
 from itertools import chain, islice
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.archive.restores import announced_positions, announced_restores
 from services.caretaker.backups.history import LogEnd
-from services.caretaker.backups.manifest import ARCHIVE, MANIFEST, InvalidBackupError, check_paths
+from services.caretaker.backups.manifest import (
+    ARCHIVE,
+    MANIFEST,
+    InvalidBackupError,
+    Manifest,
+    check_paths,
+)
 from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.redis_state import parse_snapshot
 from services.tools.restoring.recover.remains import DAMAGE, Remains, salvage
-from services.tools.restoring.recover.sources import read_checked
+from services.tools.restoring.recover.sources import Source, read_checked
 from thidua.clock import parse_instant
 from thidua.language import both
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.tiles import TileFolder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from datetime import datetime
-
-    from services.caretaker.backups.manifest import Manifest
-    from services.tools.restoring.recover.sources import Source
 
 
 class Backup(NamedTuple):

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.caretaker.backups.added_files import list_own_files
 from services.caretaker.backups.manifest import (
@@ -30,11 +31,7 @@ from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_file
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from thidua.tlog.policy import Policy
+lazy from thidua.tlog.policy import Policy
 
 _WITNESSES: Final = "witnesses"
 

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
 from thidua.contracts.units import InvitationAccepted, KeyRegisteredV2, KeyRotated
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.errors import ThiduaError
 from thidua.log import read_entry
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.caretaker.backups.verified_log import LogToRestore
 
 
 @dataclass(frozen=True, slots=True)

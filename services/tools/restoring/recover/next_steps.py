@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 import shlex
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Literal, Self
+from pathlib import Path
+from typing import Final, Literal, Self
 
 from pydantic import BaseModel, ValidationError
 
 from services.common.installation.suggestions import FOLDER, with_commands
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from services.tools.restoring.recover.site_settings import SiteSettings
-    from services.tools.restoring.recover.sites import Site
+lazy from services.tools.restoring.recover.site_settings import SiteSettings
+lazy from services.tools.restoring.recover.sites import Site
 
 _LISTED_KEYS: Final = 10
 

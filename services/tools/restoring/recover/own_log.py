@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
-from services.caretaker.backups.verified_log import verify_for_restore
+from services.caretaker.backups.verified_log import LogToRestore, verify_for_restore
 from services.common.installation.exits import VERIFICATION_ERRORS
 from services.common.installation.founding_record import GenesisRecord
 from services.notifications.backup import has_addresses
 from services.tools.keys.files.key_checks import check_keys
 from services.tools.keys.files.log_key_trust import Claim, choose_log_keys, find_signing_key
-from services.tools.restoring.recover.findings import ArchiveDamagedError
+from services.tools.restoring.recover.findings import ArchiveDamagedError, Findings, RedisPart
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.repair.lost_entries import (
     delete_read_models_beyond,
@@ -30,14 +30,8 @@ from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.key_fingerprint import read_claimed_policy
 from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from services.tools.restoring.recover.findings import Findings, RedisPart
-    from services.tools.restoring.recover.keys_copy import KeysCopy
-    from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.restoring.recover.keys_copy import KeysCopy
+lazy from services.tools.restoring.repair.stores import Stores
 
 
 class InstalledError(RejectError):

@@ -2,24 +2,27 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.caretaker.backups.manifest import check_files
 from services.tools.restoring.recover.choice import read_backups
-from services.tools.restoring.recover.histories import begins_with, read_histories, read_unsealed
+from services.tools.restoring.recover.histories import (
+    Backup,
+    Damaged,
+    History,
+    begins_with,
+    read_histories,
+    read_unsealed,
+)
 from services.tools.restoring.recover.remains import DAMAGE
 from thidua.cli.answers import note
 from thidua.errors import ThiduaError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from datetime import datetime
-
-    from services.tools.restoring.recover.histories import Backup, Damaged, History
-    from services.tools.restoring.recover.keys_copy import KeysCopy
-    from services.tools.restoring.recover.sources import Source
+lazy from services.tools.restoring.recover.keys_copy import KeysCopy
+lazy from services.tools.restoring.recover.sources import Source
 
 
 class PassedOver(NamedTuple):

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cached_property
 from itertools import chain
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.common.access.mode import ACCESS
 from services.common.installation.redaction import redact_secrets
 from services.notifications.smtp import single_line
 from services.tools.restoring.recover.choice import (
+    Choice,
     describe_backup,
     describe_damage,
     describe_unreadable,
@@ -18,18 +22,11 @@ from services.tools.restoring.recover.choice import (
 from services.tools.restoring.recover.next_steps import list_keys
 from services.tools.restoring.recover.sources import format_moment
 from thidua.language import both, concat, join, labelled
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.tools.restoring.recover.choice import Choice
-    from services.tools.restoring.recover.findings import Findings
-    from services.tools.restoring.recover.histories import Damaged
-    from services.tools.restoring.recover.lost_keys import RestoredKeys
-    from services.tools.restoring.recover.passed_over import PassedOver
-    from services.tools.restoring.recover.site_settings import SiteSettings
+lazy from services.tools.restoring.recover.findings import Findings
+lazy from services.tools.restoring.recover.histories import Damaged
+lazy from services.tools.restoring.recover.lost_keys import RestoredKeys
+lazy from services.tools.restoring.recover.passed_over import PassedOver
+lazy from services.tools.restoring.recover.site_settings import SiteSettings
 
 _WIDTH: Final = 28
 

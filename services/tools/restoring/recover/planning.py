@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.caretaker.backups.bucket_copy import BackupBucket
 from services.caretaker.backups.create import CONFIGURATION
@@ -16,14 +17,15 @@ from services.caretaker.backups.schedule.backup_folder import BackupFolder
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.vault_backup import read_vault_backup
 from services.common.installation.reaching import FolderSilentError, reach
-from services.tools.backing_up.backup_trust import trust_commit_point
+from services.tools.backing_up.backup_trust import BackupTrust, trust_commit_point
 from services.tools.restoring.recover.choice import (
+    Choice,
     NoBackupError,
     NoIntactBackupError,
     UnclearHistoryError,
     choose_backup,
 )
-from services.tools.restoring.recover.histories import History
+from services.tools.restoring.recover.histories import Damaged, History
 from services.tools.restoring.recover.lost_keys import RestoredKeys
 from services.tools.restoring.recover.passed_over import PassedOver, find_passed_over
 from services.tools.restoring.recover.plan import Plan
@@ -32,6 +34,7 @@ from services.tools.restoring.recover.sources import (
     BucketSource,
     FolderSource,
     SeveralSources,
+    Source,
     is_backup,
     private_download_folder,
 )
@@ -42,18 +45,10 @@ from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir, may_exist
 from thidua.language import both, concat
 from thidua_server.service.bucket import BucketUnavailableError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from services.tools.backing_up.backup_trust import BackupTrust
-    from services.tools.restoring.recover.choice import Choice
-    from services.tools.restoring.recover.findings import Findings
-    from services.tools.restoring.recover.histories import Damaged
-    from services.tools.restoring.recover.keys_copy import KeysCopy
-    from services.tools.restoring.recover.sites import BackupFolders
-    from services.tools.restoring.recover.sources import Source
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.tools.restoring.recover.findings import Findings
+lazy from services.tools.restoring.recover.keys_copy import KeysCopy
+lazy from services.tools.restoring.recover.sites import BackupFolders
 
 _EXAMPLE_SETTINGS: Final = Path("/deploy/.env.example")
 

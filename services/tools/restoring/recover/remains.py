@@ -2,30 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import datetime
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from services.caretaker.backups.manifest import ARCHIVE, MAX_FILE_BYTES, check_paths
+from services.caretaker.backups.manifest import ARCHIVE, MAX_FILE_BYTES, Manifest, check_paths
 from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.redis_state import parse_snapshot
 from services.caretaker.backups.verified_log import check_merkle_tree
-from services.tools.restoring.recover.sources import read_checked
+from services.tools.restoring.recover.sources import Source, read_checked
 from thidua.clock import parse_instant
 from thidua.log import EntryError, read_entry
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from datetime import datetime
-
-    from services.caretaker.backups.manifest import Manifest
-    from services.tools.restoring.recover.sources import Source
 
 DAMAGE: Final = (ArchiveFaultError, ArchiveUnreadableError, EntryError, PermissionError)
 

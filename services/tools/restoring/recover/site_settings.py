@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import io
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final, Self
+from pathlib import Path
+from typing import Final, Self
 
 from dotenv import dotenv_values
 
@@ -12,11 +13,7 @@ from thidua.errors import RejectError
 from thidua.file_presence import is_file
 from thidua.given_files import read_file
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.tools.restoring.recover.sites import Site
+lazy from services.tools.restoring.recover.sites import Site
 
 _CLOSING_COMMENT: Final = "# " + both(
     "Sau khi khôi phục: xóa dòng sau để mở trang.",

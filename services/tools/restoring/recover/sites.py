@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import shlex
-from contextlib import contextmanager, nullcontext
+from collections.abc import Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
+from typing import Final, NamedTuple, Protocol
 
 from services.common.access.mode import OPEN_UNDER_COMPOSE
 from services.common.installation.home_folder import RECORD
@@ -33,12 +34,7 @@ from thidua.cli.terminal import echo, localised
 from thidua.file_presence import exists
 from thidua.language import Bilingual, both, concat
 from thidua_server.service.embedded_redis import LOOPBACK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from contextlib import AbstractContextManager
-
-    from services.tools.restoring.recover.keys_copy import KeysCopy
+lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 
 _RESTART_SERVE: Final = Bilingual("khởi động lại thidua serve", "restart thidua serve")
 _RESTART_COMPOSE: Final = Bilingual("chạy make up", "run make up")

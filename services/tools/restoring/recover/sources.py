@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import os
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, Protocol
+from datetime import datetime
+from pathlib import Path
+from typing import Final, Protocol
 
 from services.caretaker.backups.added_files import is_added
 from services.caretaker.backups.create import CONFIGURATION
@@ -14,6 +17,8 @@ from services.caretaker.backups.manifest import (
     MANIFEST,
     MAX_FILE_BYTES,
     InvalidBackupError,
+    Manifest,
+    ManifestFile,
     read_manifest,
 )
 from services.caretaker.backups.redis_state import FILE as REDIS
@@ -26,14 +31,7 @@ from thidua.file_presence import exists, is_dir
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from datetime import datetime
-    from pathlib import Path
-
-    from services.caretaker.backups.bucket_copy import BackupBucket
-    from services.caretaker.backups.manifest import Manifest, ManifestFile
+lazy from services.caretaker.backups.bucket_copy import BackupBucket
 
 _SCHEDULED: Final = "scheduled"
 _PARTS: Final = (MANIFEST, REDIS, f"{ARCHIVE}/{CHECKPOINT}", f"{CONFIGURATION}/{RECORD}")

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sqlalchemy import make_url
 
@@ -17,7 +18,7 @@ from services.common.installation.scratch import folder_for_keys
 from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
-from services.tools.restoring.recover.findings import read_files, read_redis
+from services.tools.restoring.recover.findings import Findings, read_files, read_redis
 from services.tools.restoring.recover.next_steps import Outcome, describe_next_steps
 from services.tools.restoring.recover.own_log import (
     check_redis_belongs,
@@ -26,7 +27,7 @@ from services.tools.restoring.recover.own_log import (
     refill,
     verify_own_log,
 )
-from services.tools.restoring.recover.sites import temporary_stores
+from services.tools.restoring.recover.sites import Site, temporary_stores
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.recover.surroundings import survey
 from services.tools.restoring.steps.backup_restore import format_contents, run_restore
@@ -38,16 +39,10 @@ from thidua.atomic_files import write_whole
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, ThiduaError
 from thidua.language import both, concat, join
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from services.tools.restoring.recover.findings import Findings
-    from services.tools.restoring.recover.keys_copy import KeysCopy
-    from services.tools.restoring.recover.plan import Plan
-    from services.tools.restoring.recover.site_settings import SiteSettings
-    from services.tools.restoring.recover.sites import Site
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.tools.restoring.recover.keys_copy import KeysCopy
+lazy from services.tools.restoring.recover.plan import Plan
+lazy from services.tools.restoring.recover.site_settings import SiteSettings
 
 
 class MachineChangedError(RejectError):

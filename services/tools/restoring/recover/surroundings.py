@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.caretaker.backups.destination import is_confirmed, log_identifier
 from services.caretaker.backups.schedule.backup_rules import keys_copy_warning
@@ -19,13 +20,9 @@ from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.keys.files.root_key import ROOT_KEY_FILE
 from services.tools.restoring.recover.next_steps import Surroundings
 from thidua.file_presence import exists
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.tools.restoring.recover.keys_copy import KeysCopy
-    from services.tools.restoring.recover.site_settings import SiteSettings
-    from services.tools.restoring.recover.sites import Site
+lazy from services.tools.restoring.recover.keys_copy import KeysCopy
+lazy from services.tools.restoring.recover.site_settings import SiteSettings
+lazy from services.tools.restoring.recover.sites import Site
 
 _BACKUP_FOLDERS: Final = ("THIDUA_BACKUPS", "THIDUA_BACKUP_DIR")
 

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import json
 import tempfile
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.archive import acknowledgements, check_results, restores, table_check
 from services.archive.store import PUBLIC
 from services.caretaker.health.damage import NOTHING, Damage, NoIntactCopyError
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.keys.files.checkpoint_key_file import load_held_keys
-from services.tools.restoring.repair.stores import read_or_empty
+from services.tools.restoring.repair.stores import Stores, read_or_empty
 from thidua.errors import ThiduaError
 from thidua.file_presence import exists, glob
 from thidua.language import both
@@ -23,7 +24,7 @@ from thidua.tlog.kept_notes import PACK, KeptNotes
 from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.merkle import leaf_hash
-from thidua.tlog.notes import read_checkpoint, read_note
+from thidua.tlog.notes import Checkpoint, NoteKey, read_checkpoint, read_note
 from thidua.tlog.prints import FOLDER as FINGERPRINTS
 from thidua.tlog.tiles import (
     CHECKPOINT,
@@ -37,12 +38,6 @@ from thidua.tlog.tiles import (
     tile_path,
 )
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.restoring.repair.stores import Stores
-    from thidua.tlog.notes import Checkpoint, NoteKey
 
 _STATE_FILE_LOSSES: Final = {
     check_results.FILE: None,

@@ -8,7 +8,7 @@ from contextlib import ExitStack
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -19,16 +19,19 @@ from services.tools.backing_up.encrypted_keys import open_keys_copy
 from services.tools.restoring.repair.databases import check_vault
 from services.tools.restoring.repair.lost_entries import REASON, check_log_length
 from services.tools.restoring.repair.redis_files import check_redis_files
-from services.tools.restoring.repair.start import CONFIGURATION, DATA, has_log, update_warnings
+from services.tools.restoring.repair.start import (
+    CONFIGURATION,
+    DATA,
+    Check,
+    has_log,
+    update_warnings,
+)
 from services.tools.restoring.repair.stores import Stores
 from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.file_presence import glob
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from services.tools.restoring.repair.start import Check
 
 
 @command_help(

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from dotenv import dotenv_values, set_key
 from dotenv.parser import parse_stream
@@ -22,16 +24,10 @@ from services.common.installation.secret_mounts import (
 )
 from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.keys.files.key_checks import find_genesis_folder
-from services.tools.restoring.repair.stores import read_or_empty
+from services.tools.restoring.repair.stores import Stores, read_or_empty
 from thidua.file_presence import exists, glob, is_file
 from thidua.language import both, concat
 from thidua.tlog.policy import write_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from services.tools.restoring.repair.stores import Stores
 
 _SETTINGS: Final = "settings.env"
 _REWRITTEN_AT_EVERY_START: Final = {ORIGIN_FILE, "root_spki", "key_digests", "postgres_roles.sql"}

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import sqlite3
+from collections.abc import Iterator
 from contextlib import closing, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.archive import sealed_state
 from services.caretaker.backups.create import SUBSCRIPTIONS
@@ -15,6 +17,7 @@ from services.notifications.backup import Subscriptions
 from services.notifications.store import FILE as NOTIFICATIONS_FILE
 from services.reporting.engine.database import sqlite_url
 from services.tools.restoring.repair.stores import (
+    Stores,
     give_to_folder_owner,
     read_or_empty,
     read_scheduled,
@@ -24,12 +27,6 @@ from services.tools.restoring.steps.vault_restore import restore_vault
 from thidua.errors import ThiduaError
 from thidua.file_presence import exists, glob
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.tools.restoring.repair.stores import Stores
 
 READ_MODELS: Final = "reporting.sqlite3"
 _EVERYTHING: Final = both(

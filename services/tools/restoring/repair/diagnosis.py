@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
-from services.caretaker.health.damage import DamagedDataError
+from services.caretaker.health.damage import Damage, DamagedDataError
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD
 from services.common.installation.redis_connection import RedisUnavailableError
@@ -16,12 +16,7 @@ from services.tools.restoring.repair.start import CONFIGURATION, has_log
 from services.tools.restoring.steps.unfinished_restore import check_finished
 from thidua.errors import ThiduaError
 from thidua.language import concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from services.caretaker.health.damage import Damage
-    from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.restoring.repair.stores import Stores
 
 
 def describe_loss(stores: Stores, *, may_ask_redis: bool) -> str | None:

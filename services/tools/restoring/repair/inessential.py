@@ -2,24 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
-from services.caretaker.backups.manifest import read_keys_manifest, read_manifest, size_and_sha256
+from services.caretaker.backups.manifest import (
+    KeysManifest,
+    Manifest,
+    read_keys_manifest,
+    read_manifest,
+    size_and_sha256,
+)
 from services.caretaker.health.damage import Damage
 from services.common.installation.suggestions import Suggestion
 from services.door.evidence.store import FileUsageRecord
-from services.tools.restoring.repair.stores import last_bytes, read_scheduled
+from services.tools.restoring.repair.stores import Stores, last_bytes, read_scheduled
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import KeysManifest, Manifest
-    from services.tools.restoring.repair.stores import Stores
 
 _ZEROS: Final = bytes(8)
 _MOST_NAMED: Final = 10

@@ -2,25 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
 
 from services.caretaker.health.damage import Damage
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.suggestions import Installation, with_commands
 from services.tools.keys.files.checkpoint_key_file import load_held_keys
 from services.tools.keys.files.log_key_trust import OutdatedKeysError, find_signing_key
-from services.tools.restoring.repair.stores import read_or_empty
+from services.tools.restoring.repair.stores import Stores, read_or_empty
 from thidua.errors import StopError, ThiduaError
 from thidua.file_presence import exists
 from thidua.language import both
 from thidua.tlog.log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.restoring.repair.stores import Stores
 
 
 class ReplacementUnfinishedError(StopError):

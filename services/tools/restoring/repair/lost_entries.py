@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from sqlalchemy import MetaData
+from sqlalchemy import Engine, MetaData
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.restores import Restore
@@ -27,13 +28,7 @@ from services.tools.restoring.repair.redis_files import REDIS_LOSS
 from services.tools.restoring.steps.refilling import restore_archived_log
 from thidua.file_presence import exists
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sqlalchemy import Engine
-
-    from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.restoring.repair.stores import Stores
 
 REASON: Final = "Tệp dữ liệu của Redis bị hỏng hoặc mất"
 

@@ -5,20 +5,15 @@ from __future__ import annotations
 import os
 import re
 import shutil
+from collections.abc import Callable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import BinaryIO, Final
 
 from services.caretaker.health.damage import Damage
-from services.tools.restoring.repair.stores import last_bytes, read_or_empty
+from services.tools.restoring.repair.stores import Stores, last_bytes, read_or_empty
 from thidua.file_presence import exists, glob
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-    from typing import BinaryIO
-
-    from services.tools.restoring.repair.stores import Stores
 
 REDIS_LOSS: Final = both(
     "những gì chỉ có trong Redis: bản nháp, sự kiện chờ xét và, nếu không có điểm chốt, các mục chưa niêm phong (thường là giây cuối)",

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.caretaker.backups.destination import WrongFolderError, require_folder
-from services.caretaker.health.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
+from services.caretaker.health.damage import DAMAGED, WARNINGS_FILE, Damage, DamagedDataError
 from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError
 from services.tools.restoring.repair import archive_files, configuration, databases
@@ -17,14 +18,9 @@ from thidua.atomic_files import write_whole
 from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.tiles import CHECKPOINT
+lazy from services.tools.restoring.repair.stores import Stores
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from services.caretaker.health.damage import Damage
-    from services.tools.restoring.repair.stores import Stores
-
-    Check = Callable[[Stores], Iterable[Damage]]
+type Check = Callable[[Stores], Iterable[Damage]]
 
 CONFIGURATION: Final = (
     configuration.check_record,

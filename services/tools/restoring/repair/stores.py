@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 import shutil
 import tempfile
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Self, TypeVar
+from typing import Any, Self, TypeVar
 
 from services.archive.store import ArchiveLockedError, SealedLog
 from services.caretaker.backups.retention import oldest_first, parse_backup_names
@@ -28,9 +29,6 @@ from thidua.file_presence import exists, glob, is_file
 from thidua.tlog.key_fingerprint import read_claimed_policy
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.sentinel import is_sentinel_url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 T = TypeVar("T")
 

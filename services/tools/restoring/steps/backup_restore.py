@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, redirect_stdout
 from dataclasses import asdict, dataclass
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from services.archive.signer import check_stored_notes, countersign_archive
 from services.archive.store import PUBLIC
@@ -99,12 +100,8 @@ from thidua.tlog.tiles import TileFolder
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
 from thidua_server.service.stream_reader import new_client, wait_for_redis
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from services.caretaker.backups.manifest import Manifest
-    from thidua.tlog.notes import NoteSigner
+lazy from services.caretaker.backups.manifest import Manifest
+lazy from thidua.tlog.notes import NoteSigner
 
 _OPENING = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"
 _NO_SNAPSHOT = RedisSnapshot(

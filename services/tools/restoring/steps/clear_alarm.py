@@ -6,20 +6,17 @@ The operator must give a reason, and the cause of the alarm must have been fixed
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.archive.gatekeeper import compare_log_with_archive
 from services.caretaker.backups.verified_log import final_checkpoint
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
 from thidua.language import both, message_of
-from thidua.log import read_entry
+from thidua.log import EventLog, read_entry
 from thidua.ownership import copy_owner
 from thidua.tlog.policy import Policy
-
-if TYPE_CHECKING:
-    from services.archive.store import SealedLog
-    from thidua.log import EventLog
+lazy from services.archive.store import SealedLog
 
 PAGE: Final = 500
 MIN_REASON_LENGTH: Final = 5

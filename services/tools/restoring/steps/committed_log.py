@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from thidua.errors import RetryError, SettingsError, StopError
 from thidua.language import both, english
@@ -13,13 +14,8 @@ from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.committing_log import CommittingLog
 from thidua_server.service.settings import Settings
 from thidua_server.service.whole_log import SealedFolder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 
 class CommitPointBehindError(StopError):

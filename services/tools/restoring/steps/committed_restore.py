@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from contextlib import closing
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from services.archive.store import PUBLIC
 from services.caretaker.backups.evidence_copy import EVIDENCE, evidence_recorded_as_stored
@@ -16,18 +17,13 @@ from thidua.atomic_files import write_whole
 from thidua.file_presence import glob
 from thidua.log import read_entry
 from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
-from thidua.tlog.notes import unsigned
+from thidua.tlog.notes import NoteSigner, unsigned
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, kept_path
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.caretaker.backups.redis_state import RedisSnapshot
-    from services.caretaker.backups.verified_log import LogToRestore
-    from thidua.tlog.notes import NoteSigner
-    from thidua_server.service.bucket import BucketAddress
-    from thidua_server.service.commit_point import CommitPoint
+lazy from services.caretaker.backups.redis_state import RedisSnapshot
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from thidua_server.service.bucket import BucketAddress
+lazy from thidua_server.service.commit_point import CommitPoint
 
 _ENTRIES_PER_WRITE: Final = 4 * WIDTH
 

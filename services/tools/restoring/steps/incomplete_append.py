@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import shutil
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.archive.store import PUBLIC
-from services.caretaker.backups.redis_state import PendingEvent
-from services.caretaker.backups.verified_log import NotRestoredError, verify_for_restore
+from services.caretaker.backups.redis_state import PendingEvent, RedisSnapshot
+from services.caretaker.backups.verified_log import (
+    LogToRestore,
+    NotRestoredError,
+    verify_for_restore,
+)
 from thidua.atomic_files import write_whole
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.file_presence import exists
@@ -19,12 +23,6 @@ from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH
 from thidua.tlog.writing import TileWriter
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.caretaker.backups.redis_state import RedisSnapshot
-    from services.caretaker.backups.verified_log import LogToRestore
 
 
 def undo_incomplete_append(

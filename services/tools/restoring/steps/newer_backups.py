@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from services.caretaker.backups.history import History, LogEnd
-from services.caretaker.backups.manifest import check_files, read_manifest
+from services.caretaker.backups.manifest import Manifest, check_files, read_manifest
 from services.caretaker.backups.marker import read_backup_marker
 from services.caretaker.backups.retention import parse_backup_names
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.caretaker.backups.manifest import Manifest
 
 
 def describe_newer_backup(backup: Path, manifest: Manifest) -> str | None:

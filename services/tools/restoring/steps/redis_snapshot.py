@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
 from services.caretaker.backups.redis_state import RedisSnapshot, StreamEntry
 from thidua.log.names import parse_stream_id
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 
 async def restore_snapshot(log: RedisLog, beyond: RedisSnapshot) -> None:

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import os
 import shutil
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from sqlalchemy import inspect
+from sqlalchemy import Engine, inspect
 
 from services.archive.restores import FILE as RESTORES
 from services.archive.store import PUBLIC
@@ -36,15 +37,8 @@ from thidua.atomic_files import replacing, sync_folders
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir
 from thidua.language import both, concat, english
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sqlalchemy import Engine
-
-    from services.caretaker.backups.verified_log import LogToRestore
-    from thidua_server.redis_log.redis_log import RedisLog
-
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 PUBLIC_FILE_MODE: Final = 0o644
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from itertools import islice
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -19,9 +19,7 @@ from thidua.contracts import SERVICES
 from thidua.contracts.base import Reason
 from thidua.language import concat
 from thidua.log import EntryError
-
-if TYPE_CHECKING:
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 PAGE: Final = 1000
 CLIENT_NAME_PREFIX: Final = "thidua-"

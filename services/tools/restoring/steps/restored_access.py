@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from dotenv import dotenv_values
 
@@ -11,9 +12,6 @@ from services.caretaker.backups.create import CONFIGURATION
 from services.caretaker.backups.manifest import read_manifest
 from services.common.access.mode import ACCESS, Mode, ModeDecision, decide_mode, read_mode
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _ALWAYS_PUBLIC: Final = ("0.1.0", "0.2.0")
 """The releases that had no members-only mode."""

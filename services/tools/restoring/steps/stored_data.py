@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import shutil
+from collections.abc import Container, Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from sqlalchemy import MetaData
 
@@ -19,13 +20,6 @@ from thidua.file_presence import exists, is_dir
 from thidua.language import both, concat
 from thidua.tlog.log_keys import LOG_KEYS
 from thidua_server.redis_log.redis_log import RedisLog
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable
-    from pathlib import Path
-
-    from services.caretaker.backups.settings import BackupSettings
-    from thidua_server.redis_log.redis_log import RedisLog
 
 _PAGE: Final = 1000
 

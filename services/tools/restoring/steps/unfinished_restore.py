@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final
 
 from services.archive.store import PUBLIC
 from services.caretaker.backups.verified_log import NotRestoredError
@@ -13,7 +15,7 @@ from services.common.installation.recovery_mark import (
     UNFINISHED,
     RecoveryMark,
 )
-from services.common.installation.suggestions import with_commands
+from services.common.installation.suggestions import Installation, with_commands
 from services.tools.restoring.steps.restore_log import running_services
 from services.tools.restoring.steps.stored_data import (
     delete_archive_and_read_models,
@@ -26,14 +28,8 @@ from thidua.file_presence import exists
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, read_inside
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from services.caretaker.backups.settings import BackupSettings
-    from services.common.installation.suggestions import Installation
-    from thidua_server.redis_log.redis_log import RedisLog
+lazy from services.caretaker.backups.settings import BackupSettings
+lazy from thidua_server.redis_log.redis_log import RedisLog
 
 MARK: Final = "unfinished-restore.json"
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.caretaker.backups.vault_backup import read_vault_backup
 from services.common.installation.redis_connection import open_full_log_reader, run_with_redis
@@ -13,9 +14,6 @@ from thidua.client.personal_data import DisclosedRow
 from thidua.contracts.units import PersonalDataErased
 from thidua.deciding.log_index import recorded_event
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 PAGE_SIZE: Final = 1000
 

@@ -7,10 +7,11 @@ It asks the witnesses, which are independent servers that keep track of the log'
 from __future__ import annotations
 
 import base64
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 
@@ -20,13 +21,7 @@ from thidua.errors import RetryError, StopError
 from thidua.language import both, concat, english
 from thidua.network import AsyncTransport
 from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.policy import NONE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from thidua.tlog.policy import Policy
+from thidua.tlog.policy import NONE, Policy
 
 
 class EntriesLostError(StopError):

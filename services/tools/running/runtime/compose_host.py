@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import time
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from thidua.atomic_files import write_whole
 from thidua.errors import StopError
 from thidua.language import both, concat
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _POLL_SECONDS: Final = 0.2
 

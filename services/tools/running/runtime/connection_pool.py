@@ -9,13 +9,11 @@ from __future__ import annotations
 
 import ssl
 from collections import defaultdict
+from collections.abc import AsyncIterator, Awaitable, Callable
 from functools import partial
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 import httpx
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable
 
 MAX_IDLE: Final = 256
 """The number of idle connections that are kept for each service."""

@@ -20,19 +20,17 @@ import subprocess
 import sys
 import threading
 import traceback
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from multiprocessing.connection import Connection, Pipe, wait
 from multiprocessing.reduction import recv_handle, send_handle
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, Final, NoReturn
+from typing import IO, Final, NoReturn
+lazy from multiprocessing.process import BaseProcess
 
 from services.common.processes import import_services
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-    from multiprocessing.process import BaseProcess
 
 SOURCE_ROOT: Final = Path(__file__).parents[4]
 """The folder that contains the package ``services``."""

@@ -8,11 +8,14 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Callable
 from concurrent.futures import Future, wait
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
-from typing import TYPE_CHECKING, Final, Self, TypeAlias, TypeVar
+from pathlib import Path
+from types import TracebackType
+from typing import Final, Self, TypeAlias, TypeVar
 
 from services.tools.running.runtime.forking import FORK_SERVER, SOURCE_ROOT, ForkedProcess
 from thidua.errors import StopError
@@ -25,13 +28,7 @@ from thidua_server.service.embedded_redis import (
     free_port,
 )
 from thidua_server.service.exits import describe_exit
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-    from types import TracebackType
-
-    from services.common.routing import Process
+lazy from services.common.routing import Process
 
 DECIDING: Final = ("units", "ballots", "pledges")
 ALL: Final = ("door", *DECIDING, "reporting")

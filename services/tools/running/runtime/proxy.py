@@ -12,28 +12,23 @@ import errno
 import socket
 import string
 import threading
+from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 from urllib.parse import quote
 
 import httpx
 import uvicorn
 from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response, StreamingResponse
+lazy from starlette.types import ASGIApp, Receive, Scope, Send
 
-from services.common.routing import process_for_path
+from services.common.routing import Process, process_for_path
 from services.tools.running.runtime.connection_pool import ConnectionStack
 from thidua.errors import ThiduaError
 from thidua.language import both
 from thidua_server.service.embedded_redis import LOOPBACK
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable, Iterator
-    from pathlib import Path
-
-    from starlette.types import ASGIApp, Receive, Scope, Send
-
-    from services.common.routing import Process
 
 UNAVAILABLE: Final = (
     "Hệ thống đang khởi động lại hoặc tạm dừng. Hãy thử lại sau ít giây; nếu vẫn chưa được, hãy báo người vận hành.\n"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping
 
 from dotenv import set_key
 
@@ -17,11 +17,7 @@ from services.common.access.mode import (
 from services.common.access.settings import configured_mode
 from services.tools.installing.setup.identity import ORIGIN
 from services.tools.running.serve.settings import read_settings
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from services.tools.running.serve.data_folder import DataFolder
+lazy from services.tools.running.serve.data_folder import DataFolder
 
 
 def choose_mode(folder: DataFolder, mode: Mode) -> None:

@@ -13,19 +13,15 @@ import os
 import signal
 import subprocess
 import time
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.tools.running.runtime.forking import FORK_SERVER, ForkedProcess
 from thidua.errors import RetryError
 from thidua.language import both
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
 
 KILL_SECONDS: Final = 60.0
 _WRITE_PID_AND_RUN: Final = ("/bin/sh", "-c", 'echo $$ >"$0" && exec "$@"')

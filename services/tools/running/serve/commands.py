@@ -9,8 +9,9 @@ import signal
 import ssl
 import subprocess
 import sys
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import httpx
 import typer
@@ -38,7 +39,7 @@ from services.tools.restoring.repair.start import check_files, repair_or_stop
 from services.tools.restoring.repair.stores import Stores
 from services.tools.restoring.steps.unfinished_restore import RestoreUnfinishedError, check_finished
 from services.tools.running.runtime.forking import FORK_SERVER
-from services.tools.running.runtime.processes import NOTIFICATIONS
+from services.tools.running.runtime.processes import NOTIFICATIONS, System
 from services.tools.running.runtime.proxy import serve_proxy
 from services.tools.running.serve.access import choose_mode, settle_mode
 from services.tools.running.serve.children import interrupt_on_signals, kill_orphans
@@ -68,13 +69,8 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, chosen_language, echo
 from thidua.language import both, concat, join, labelled
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from services.caretaker.health.problems import Problem
-    from services.tools.running.runtime.processes import System
-    from thidua.client.invitation_link import InvitationLink
+lazy from services.caretaker.health.problems import Problem
+lazy from thidua.client.invitation_link import InvitationLink
 
 CARETAKER: Final = "caretaker"
 # Usage messages take the program's name from sys.argv, where it would be "-c".

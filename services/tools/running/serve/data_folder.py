@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.common.installation.home_folder import RECORD
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from thidua.errors import RetryError, ThiduaError
 from thidua.language import both, concat
 from thidua.operating_system import locked, sync_folder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 PRIVATE: Final = 0o700
 

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 import subprocess
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import IO, TYPE_CHECKING, Any
+from pathlib import Path
+from typing import IO, Any
 
 from services.common.installation.private_files import write_private_file
 from services.tools.installing.provisioning.private_redis import PrivateRedis
 from services.tools.installing.servers.installer import ensure_server
 from services.tools.running.runtime.processes import System
 from services.tools.running.serve.children import fork, kill_orphans, spawn
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from services.tools.running.runtime.forking import ForkedProcess
-    from services.tools.running.serve.data_folder import DataFolder
+lazy from services.tools.running.runtime.forking import ForkedProcess
+lazy from services.tools.running.serve.data_folder import DataFolder
 
 
 @dataclass(slots=True, kw_only=True)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping
 from unicodedata import normalize
 
 from dotenv import set_key
@@ -34,11 +34,7 @@ from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from services.tools.running.serve.data_folder import DataFolder
+lazy from services.tools.running.serve.data_folder import DataFolder
 
 
 class IdentityChangedError(RejectError):

@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from dotenv import dotenv_values
 
 from services.common.installation.founding_record import GenesisRecord
 from services.reporting.engine.database import sqlite_url
-from services.tools.running.serve.data_folder import FolderError
+from services.tools.running.serve.data_folder import DataFolder, FolderError
 from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.bucket import BucketAddress
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from services.tools.running.serve.data_folder import DataFolder
 
 DEFAULTS: Final = {"THIDUA_REDIS_ENTRIES": "100000"}
 OPTIONAL_SECRETS: Final = {

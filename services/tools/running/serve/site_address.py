@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import ssl
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from urllib.parse import urlsplit
 
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua_server.service.embedded_redis import LOOPBACK
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 PUBLIC_URL: Final = "THIDUA_PUBLIC_URL"
 CERTIFICATE: Final = "THIDUA_TLS_CERTIFICATE"

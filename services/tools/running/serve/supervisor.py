@@ -7,21 +7,17 @@ import os
 import shutil
 import socket
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, NoReturn
+from pathlib import Path
+from typing import Final, NoReturn
 
-from services.tools.running.runtime.processes import REDIS
+from services.tools.running.runtime.processes import REDIS, System
 from thidua.errors import ThiduaError
 from thidua.language import both, concat, message_of
 from thidua_server.service.embedded_redis import LOOPBACK, NotStartedError, free_port
 from thidua_server.service.exits import describe_exit
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from services.tools.running.runtime.processes import System
 
 FIRST_DELAY: Final = 0.5
 LONGEST_DELAY: Final = 10.0

@@ -5,9 +5,10 @@ from __future__ import annotations
 import os
 import pwd
 import unicodedata
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.tools.installing.setup.identity import AUTHORITY, NAME, ORIGIN
 from services.tools.running.serve.site_address import (
@@ -21,9 +22,6 @@ from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.errors import RejectError
 from thidua.language import Bilingual, Message, both, concat
 from thidua_server.service.embedded_redis import NoServerError, installed_server
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
 
 _OPTIONS: Final = {
     NAME: "--name",

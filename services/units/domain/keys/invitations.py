@@ -111,7 +111,7 @@ def _check_inviter(owner: str, context: RegistryContext) -> Refused | None:
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.InvitationIssued: decide_invitation_issued,
         u.InvitationAccepted: decide_invitation_accepted,

@@ -296,7 +296,7 @@ def key_registration(unit: str, used_names: Container[str]) -> u.KeyRegisteredV2
     )
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.KeyRegisteredV2: decide_key_registered,
         u.KeyRotated: decide_key_rotated,

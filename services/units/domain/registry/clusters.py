@@ -140,7 +140,7 @@ def available_actions_for_cluster(registry: Registry, cluster: str, day: date) -
         yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), is_required=year == day.year)
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.ClusterFormed: decide_cluster_formed,
         u.ClusterOrganised: decide_cluster_organised,

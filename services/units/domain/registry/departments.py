@@ -201,7 +201,7 @@ def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
         yield build_action_with_editable_fields(split, context)
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.UnitRegisteredV2: decide_unit_registered,
         u.UnitRenamedV2: decide_unit_renamed,

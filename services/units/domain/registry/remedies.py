@@ -7,7 +7,7 @@ They are not in the topics, because every service keeps the registry and so ``th
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.units.domain.event_context import RegistryContext
 from services.units.domain.rulebook.regulation import ranking_inputs
@@ -36,10 +36,7 @@ from thidua.deciding.rule_versions import (
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.corrections import check_publisher_may_withdraw, unknown_item_refusal
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 _FIRST_YEAR: Final = 1990
 """The earliest year that an event can name. A view cannot list cycles, so they are looked up by year."""

@@ -135,7 +135,7 @@ def available_unit_sharing_actions(
         yield build_action_with_editable_fields(consent, context, *fixed_fields)
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.UnitShared: decide_unit_shared,
         **only_generated(u.UnitReferenced, u.UnitReferenceEnded),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from decimal import Decimal
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -44,10 +44,7 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 _FULL_PERCENT: Final = Decimal(100)
 _MAX_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000)}
@@ -443,7 +440,7 @@ def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
     )
 
 
-TOPIC: Final = Topic[u.RulebookAdoptedV5](
+TOPIC: Final[Topic[u.RulebookAdoptedV5]] = Topic[u.RulebookAdoptedV5](
     rules={u.RulebookAdoptedV5: decide_rulebook_adopted},
     undo=_undo,
     replacing=(u.RulebookAdoptedV5,),

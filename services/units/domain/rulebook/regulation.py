@@ -341,7 +341,7 @@ def _available_extension_actions(context: CycleContext) -> Iterator[Offer]:
             )
 
 
-TOPIC: Final = RegistryTopic[EventData](
+TOPIC: Final[RegistryTopic[EventData]] = RegistryTopic[EventData](
     rules={
         u.CalendarPublishedV2: decide_calendar_published,
         u.BaseSalarySet: decide_base_salary_set,
@@ -349,7 +349,7 @@ TOPIC: Final = RegistryTopic[EventData](
         u.DossierRequirementsSet: decide_dossier_requirements_set,
     }
 )
-EXTENSIONS: Final = Topic[EventData](
+EXTENSIONS: Final[Topic[EventData]] = Topic[EventData](
     rules={u.DeadlineExtended: decide_deadline_extended, **only_generated(u.ExtensionCancelled)},
     authority_actions=_available_extension_actions,
 )

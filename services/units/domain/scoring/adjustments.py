@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.scoring.score_checks import (
@@ -25,11 +25,8 @@ from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.rule_versions import ADJUSTMENTS_REDATED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-    from thidua.contracts.rulebook import ScoringTableV5
-
+lazy from services.units.domain.state import Cycle
+lazy from thidua.contracts.rulebook import ScoringTableV5
 
 _MAX_POINTS: Final = Decimal(10_000)
 
@@ -241,7 +238,7 @@ def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
             yield Offer(adjusted, context.frame.subject, input_fields)
 
 
-TOPIC: Final = Topic[u.PointsAdjusted](
+TOPIC: Final[Topic[u.PointsAdjusted]] = Topic[u.PointsAdjusted](
     rules={u.PointsAdjusted: decide_points_adjusted},
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,

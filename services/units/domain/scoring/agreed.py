@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -25,10 +25,8 @@ from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.points import Score, is_measured
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-    from thidua.contracts.rulebook import ScoringTableV5
+lazy from services.units.domain.state import Cycle
+lazy from thidua.contracts.rulebook import ScoringTableV5
 
 
 def decide_scores_agreed(data: s.ScoresAgreed, context: CycleContext) -> Judgement:
@@ -142,7 +140,7 @@ def _units_awaiting_scores(context: CycleContext) -> set[str]:
     return awaited - cycle.checks.keys()
 
 
-TOPIC: Final = Topic[s.ScoresAgreed](
+TOPIC: Final[Topic[s.ScoresAgreed]] = Topic[s.ScoresAgreed](
     rules={s.ScoresAgreed: decide_scores_agreed},
     evolve=_evolve,
     check_withdrawable=lambda _item, context: check_scoring_open(context),

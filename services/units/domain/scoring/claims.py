@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.scoring.adjustments import check_adjusted_points, check_item
@@ -17,9 +17,7 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 def decide_bonus_claimed(data: s.BonusClaimed, context: CycleContext) -> Judgement:
@@ -87,7 +85,7 @@ def _available_answer_actions(context: CycleContext) -> Iterator[Offer]:
         yield Offer(answer, context.frame.subject, asked, is_required=True)
 
 
-TOPIC: Final = Topic[s.BonusClaimed](
+TOPIC: Final[Topic[s.BonusClaimed]] = Topic[s.BonusClaimed](
     rules={s.BonusClaimed: decide_bonus_claimed},
     evolve=_evolve,
     check_withdrawable=lambda _item, context: check_scoring_open(context),

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import chain
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -41,9 +41,7 @@ from thidua.deciding.rule_versions import POINTS_COMPUTED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.points import Score, find_score_band, is_measured
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 @dataclass(frozen=True)
@@ -395,7 +393,7 @@ def _example_value_in_score_band(band: Band) -> Decimal:
     return band.high if band.high_belongs else (band.low + band.high) / 2
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         u.CrossCheckPlanned: decide_cross_check_planned,
         u.CrossCheckRecordedV3: decide_cross_check_recorded,

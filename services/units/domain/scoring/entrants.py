@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from services.units.domain.topic import SharedState
 from thidua.deciding.frozen import replace
@@ -16,12 +16,10 @@ from thidua.deciding.rule_versions import (
     SCORED_WITHOUT_REGISTRATION_SINCE,
     UNIT_WITHOUT_SHEET_LEFT_OUT_SINCE,
 )
-
-if TYPE_CHECKING:
-    from services.units.domain.event_context import CycleContext
-    from services.units.domain.state import Cycle
-    from thidua.contracts import Event
-    from thidua.contracts.topics.scoring import LeftOutReason
+lazy from services.units.domain.event_context import CycleContext
+lazy from services.units.domain.state import Cycle
+lazy from thidua.contracts import Event
+lazy from thidua.contracts.topics.scoring import LeftOutReason
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from services.units.domain.reports import State as ReportState
 from services.units.domain.scoring.adjustments import State as AdjustmentState
@@ -13,13 +13,10 @@ from services.units.domain.scoring.crosscheck import State as CrossCheckState
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 from thidua_server.rules.points import Score, scores_in_force
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-    from thidua.contracts import Event
-    from thidua.contracts.rulebook import ScoringTableV5
-    from thidua.deciding.registry import Registry
-
+lazy from services.units.domain.state import Cycle
+lazy from thidua.contracts import Event
+lazy from thidua.contracts.rulebook import ScoringTableV5
+lazy from thidua.deciding.registry import Registry
 
 Ground = Literal["protest", "adjustment", "correction", "review"]
 """The kind of decision that changed points: an upheld protest on a criterion or an adjustment, a score correction or a review."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.scoring.adjustments import check_adjusted_points, check_item
@@ -31,9 +31,7 @@ from thidua.deciding.rule_versions import POINTS_COMPUTED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.points import Score, is_measured
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 @dataclass(frozen=True)
@@ -325,7 +323,7 @@ def _available_protest_resolution_actions(context: CycleContext) -> Iterator[Off
             yield Offer(rejected, context.frame.subject, input_fields, is_required=is_required)
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         u.ScoreProtestedV3: decide_score_protested,
         s.AdjustmentProtested: decide_adjustment_protested,

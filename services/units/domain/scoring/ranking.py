@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.recheck import is_published_ranking
@@ -47,9 +47,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.points import Score, is_measured
 from thidua_server.rules.topic import only_generated
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -337,7 +335,7 @@ def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
     yield Offer(corrected, context.frame.subject, frozenset(u.ScoreCorrectedV4.model_fields))
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         u.ScoringClosed: decide_scoring_closed,
         u.ScoreCorrectedV4: decide_score_corrected,

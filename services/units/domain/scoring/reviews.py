@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -31,9 +31,7 @@ from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.points import Score
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 def decide_bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
@@ -204,7 +202,7 @@ def _authority_actions(context: CycleContext) -> Iterator[Offer]:
     yield from available_review_actions(context)
 
 
-TOPIC: Final = Topic[EventData](
+TOPIC: Final[Topic[EventData]] = Topic[EventData](
     rules={
         s.BonusApproved: decide_bonus_approved,
         s.ScoreReviewedV2: decide_score_reviewed,

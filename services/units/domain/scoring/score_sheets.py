@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -41,9 +41,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.joining import owed_since
 from thidua_server.rules.points import points_of, scores_in_force
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
+lazy from services.units.domain.state import Cycle
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -251,7 +249,7 @@ def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -
     )
 
 
-TOPIC: Final = Topic[u.ScoreSheetSubmittedV3](
+TOPIC: Final[Topic[u.ScoreSheetSubmittedV3]] = Topic[u.ScoreSheetSubmittedV3](
     rules={u.ScoreSheetSubmittedV3: decide_score_sheet_submitted},
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping
 from decimal import Decimal
 from functools import partial
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.units.domain.event_context import CycleContext, cycle_context
 from services.units.domain.scoring.entrants import Entrants, entrants_by_facts
@@ -23,10 +23,7 @@ from thidua.deciding.rule_versions import (
     REPORTS_OF_ONE_DAY_EQUAL_SINCE,
 )
 from thidua_server.rules.points import points_of, sum_for_unit, sum_points_by_group
-
-if TYPE_CHECKING:
-    from services.units.domain.state import Cycle
-
+lazy from services.units.domain.state import Cycle
 
 WOMEN_SHARE: Final = Decimal(70)
 """Minimum percentage of women that ranks a unit ahead of units with equal points: NĐ 91/2017 Art 3(2)."""

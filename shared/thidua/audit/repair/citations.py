@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from thidua.contracts.envelope import as_event, read_logged_envelope
 from thidua.contracts.units import RegistryEventWithdrawn, TextWithheld
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from thidua.contracts import Event
+lazy from thidua.contracts import Event
 
 
 def cited_position(event: Event) -> int | None:

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from collections.abc import Iterator, Mapping
+from typing import Any, Final, NamedTuple
 
 from pydantic import BaseModel
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 UNORDERED: Final = frozenset({"PledgeConcluded.signed", "PledgeConcluded.declined"})
 """The units are listed as they answered, which decides nothing."""

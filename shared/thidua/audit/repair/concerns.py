@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import date
 from itertools import count
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.audit.caveats import Concern
 from thidua.audit.repair.differences import find_other_decision
-from thidua.audit.repair.log_tail import content_of
+from thidua.audit.repair.log_tail import Logged, LogTail, content_of
 from thidua.audit.repair.wording import (
     OVERTAKEN,
     format_value,
@@ -22,15 +24,9 @@ from thidua.contracts.ballots import BallotExtended
 from thidua.contracts.units import CycleOpened, DeadlineExtended
 from thidua.language import Language, both, fill, in_language
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-    from datetime import date
-
-    from thidua.audit.repair.log_tail import Logged, LogTail
-    from thidua.audit.repair.lost_events import FirstArrival
-    from thidua.audit.repair.replay import Gap
-    from thidua.contracts import Event
+lazy from thidua.audit.repair.lost_events import FirstArrival
+lazy from thidua.audit.repair.replay import Gap
+lazy from thidua.contracts import Event
 
 _SENTENCES: Final = {
     "not-back": both(

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from thidua.audit.repair.comparison import FieldDifference
-    from thidua.audit.repair.log_tail import Logged
-    from thidua.contracts import Event
+lazy from thidua.audit.repair.comparison import FieldDifference
+lazy from thidua.audit.repair.log_tail import Logged
+lazy from thidua.contracts import Event
 
 
 class OtherDecision(NamedTuple):

@@ -2,29 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping
+from datetime import date, datetime
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import Any, Final, cast
 
 from thidua.clock import to_ms
-from thidua.contracts import service_of
+from thidua.contracts import Event, EventData, service_of
 from thidua.contracts.envelope import as_event, read_logged_envelope
-from thidua.deciding import Refused
+from thidua.deciding import DerivedEvent, Refused
 from thidua.deciding.batch import DUE_ROUNDS
-from thidua.deciding.derived_events import derived_payload
+from thidua.deciding.derived_events import Voice, derived_payload
 from thidua.deciding.duties import last_day
 from thidua.deciding.log_index import ChainHead, service_key_id
-from thidua.deciding.state import touched
+from thidua.deciding.state import Folded, touched
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-    from datetime import date, datetime
-
-    from thidua.contracts import Event, EventData
-    from thidua.deciding import DerivedEvent
-    from thidua.deciding.derived_events import Voice
-    from thidua.deciding.registry import Key
-    from thidua.deciding.state import Folded
+lazy from thidua.deciding.registry import Key
 
 NO_HASH: Final = "A" * 43
 """Stands for the hash of a derived event that the log does not have."""

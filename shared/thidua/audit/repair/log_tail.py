@@ -5,24 +5,18 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import defaultdict
+from collections.abc import Iterator, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms, to_ms
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.deciding.log_index import judged_by, open_jws, open_logged_jws, service_source
-from thidua.log.entry import read_entry
-from thidua.signing import parse_jws
-from thidua.tlog.tiles import WIDTH
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from thidua.contracts import Event
-    from thidua.log.entry import Entry
-    from thidua.signing import ParsedJws
-    from thidua.tlog.tiles import TileFolder
+from thidua.log.entry import Entry, read_entry
+from thidua.signing import ParsedJws, parse_jws
+from thidua.tlog.tiles import WIDTH, TileFolder
+lazy from thidua.contracts import Event
 
 _CONTENT: Final = (
     "source",

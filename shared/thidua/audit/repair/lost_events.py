@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Container, Iterable, Mapping
+from typing import NamedTuple
 
 from thidua.audit.repair.log_tail import content_of
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Mapping
-
-    from thidua.audit.causes import Cause
-    from thidua.contracts import Event
+lazy from thidua.audit.causes import Cause
+lazy from thidua.contracts import Event
 
 
 class FirstArrival(NamedTuple):

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable
+from datetime import datetime
 
-from thidua.audit.causes import Loss
+from thidua.audit.causes import Causes, Loss
 from thidua.clock import to_ms
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-    from datetime import datetime
-
-    from thidua.audit.causes import Causes
-    from thidua.audit.repair.log_tail import Logged, LogTail
+lazy from thidua.audit.repair.log_tail import Logged, LogTail
 
 
 class Reentries:

@@ -8,13 +8,20 @@ did, because a real service can be late, and then decides by a later state.
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, NamedTuple
+from datetime import date
+from typing import Any, NamedTuple
 
 from thidua.audit.repair.citations import cited_position, translate
-from thidua.audit.repair.differences import OtherTarget, UnexplainedDecision, find_other_decision
+from thidua.audit.repair.differences import (
+    Difference,
+    OtherTarget,
+    UnexplainedDecision,
+    find_other_decision,
+)
 from thidua.audit.repair.judges import Judges
-from thidua.audit.repair.log_tail import content_of, is_derived
+from thidua.audit.repair.log_tail import Logged, LogTail, content_of, is_derived
 from thidua.audit.repair.results import Results
 from thidua.audit.spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.client.receipts import hash_in
@@ -22,20 +29,12 @@ from thidua.clock import from_ms
 from thidua.contracts.units import LogRestored
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import judged_by, recorded_event
-from thidua.log.entry import read_entry
+from thidua.log.entry import Entry, read_entry
 from thidua.refusals import Code
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from datetime import date
-
-    from thidua.audit.repair.differences import Difference
-    from thidua.audit.repair.log_tail import Logged, LogTail
-    from thidua.audit.repair.lost_events import Branch, FirstArrival
-    from thidua.audit.repair.reentries import Reentries
-    from thidua.contracts import Event
-    from thidua.deciding.state import Folded
-    from thidua.log.entry import Entry
+lazy from thidua.audit.repair.lost_events import Branch, FirstArrival
+lazy from thidua.audit.repair.reentries import Reentries
+lazy from thidua.contracts import Event
+lazy from thidua.deciding.state import Folded
 
 
 class Gap(NamedTuple):

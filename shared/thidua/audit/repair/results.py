@@ -3,25 +3,19 @@
 from __future__ import annotations
 
 from collections import defaultdict, deque
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Callable, Mapping
+from datetime import datetime
+from typing import Any, Final
 
-from thidua.audit.repair.comparison import find_differences
-from thidua.audit.repair.differences import OtherResult, OtherVersion
+from thidua.audit.repair.comparison import FieldDifference, find_differences
+from thidua.audit.repair.differences import Difference, OtherResult, OtherVersion
 from thidua.audit.repair.judges import NO_HASH, Judges
-from thidua.audit.repair.log_tail import series_of
+from thidua.audit.repair.log_tail import LogTail, Series, series_of
 from thidua.contracts.ballots import VoteCast
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.units import DeadlineExtended
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from datetime import datetime
-
-    from thidua.audit.repair.comparison import FieldDifference
-    from thidua.audit.repair.differences import Difference
-    from thidua.audit.repair.log_tail import LogTail, Series
-    from thidua.contracts import Event
-    from thidua.deciding.state import Folded
+lazy from thidua.contracts import Event
+lazy from thidua.deciding.state import Folded
 
 _RESTATED: Final = {
     "eligibility-determined": "rows",

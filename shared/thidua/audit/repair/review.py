@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import traceback
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from thidua.audit.caveats import Caveat, Severity, affected_results
+from thidua.audit.caveats import Caveat, Concern, Severity, affected_results
 from thidua.audit.repair import wording
 from thidua.audit.repair.concerns import Concerns
-from thidua.audit.repair.differences import UnexplainedDecision, find_other_decision
-from thidua.audit.repair.log_tail import LogTail, content_of, open_event
+from thidua.audit.repair.differences import Difference, UnexplainedDecision, find_other_decision
+from thidua.audit.repair.log_tail import Logged, LogTail, content_of, open_event
 from thidua.audit.repair.lost_events import FirstArrival, drop_repetitions, split_into_branches
 from thidua.audit.repair.reentries import Reentries
 from thidua.audit.repair.replay import Replay, Replayed
@@ -21,18 +22,11 @@ from thidua.contracts import Event, service_of
 from thidua.contracts.units import ClockCorrected, LogRestored
 from thidua.errors import RejectError
 from thidua.language import Language, in_language, join
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-
-    from thidua.audit.authentic import Authenticity
-    from thidua.audit.causes import Cause, Causes
-    from thidua.audit.caveats import Concern
-    from thidua.audit.repair.differences import Difference
-    from thidua.audit.repair.log_tail import Logged
-    from thidua.deciding.state import Folded
-    from thidua.signing import ParsedJws
-    from thidua.tlog.tiles import TileFolder
+lazy from thidua.audit.authentic import Authenticity
+lazy from thidua.audit.causes import Cause, Causes
+lazy from thidua.deciding.state import Folded
+lazy from thidua.signing import ParsedJws
+lazy from thidua.tlog.tiles import TileFolder
 
 _REPLAY_ERRORS: Final = (
     RejectError,

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.audit.caveats import format_time, printable
 from thidua.audit.repair.differences import (
+    Difference,
     OtherDecision,
     OtherResult,
     OtherTarget,
@@ -23,15 +25,10 @@ from thidua.refusals import CATALOGUE, Code
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import FieldWords, field_words
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from thidua.audit.causes import Cause
-    from thidua.audit.repair.comparison import FieldDifference
-    from thidua.audit.repair.differences import Difference
-    from thidua.audit.repair.replay import Replayed
-    from thidua.contracts import Event
+lazy from thidua.audit.causes import Cause
+lazy from thidua.audit.repair.comparison import FieldDifference
+lazy from thidua.audit.repair.replay import Replayed
+lazy from thidua.contracts import Event
 
 _MOST_NAMED: Final = 4
 _HASH: Final = re.compile(r"[\w+/-]{43}", re.ASCII)

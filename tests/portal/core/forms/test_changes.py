@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.portal.core.forms.draft_changes import (
     PREVIOUS_INPUT_FIELD,
@@ -13,9 +13,7 @@ from services.portal.core.forms.draft_changes import (
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.forms import Field
 from thidua.contracts.units import ReportSubmittedV2, ScoreSheetSubmitted
-
-if TYPE_CHECKING:
-    from services.portal.core.forms.form_parsing import FormInput
+lazy from services.portal.core.forms.form_parsing import FormInput
 
 MARKS: Final = field_specs(ScoreSheetSubmitted)
 FIELDS: Final = (

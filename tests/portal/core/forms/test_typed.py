@@ -1,27 +1,20 @@
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable, Iterator
+from typing import Final
 
 import pytest
 
-from services.portal.core.forms.field_specs import field_specs
-from services.portal.core.forms.form_parsing import parse_form, to_form_input
-from services.portal.core.forms.forms import SPARE_ROWS, FormBuilder
-from thidua.contracts import CONTRACTS
+from services.portal.core.forms.field_specs import FieldSpec, field_specs
+from services.portal.core.forms.form_parsing import FormInput, parse_form, to_form_input
+from services.portal.core.forms.forms import SPARE_ROWS, Field, FormBuilder
+from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
 from thidua.contracts.declared import ABOUT
 from thidua.contracts.withdrawal import Withdrawal
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from services.portal.core.forms.field_specs import FieldSpec
-    from services.portal.core.forms.form_parsing import FormInput
-    from services.portal.core.forms.forms import Field
-    from thidua.contracts import EventData
 
 
 def test_figures_days_and_texts_are_read_as_vietnamese_write_them() -> None:

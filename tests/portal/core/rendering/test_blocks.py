@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date
-from typing import TYPE_CHECKING
+
+lazy import httpx
+lazy from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
@@ -12,13 +16,6 @@ from tests.reporting.year import founding
 from tests.support.empty_read_models import start_projector
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    import httpx
-    from fastapi import FastAPI
-    from sqlalchemy import Engine
 
 
 async def test_the_offices_of_a_block_have_its_names(

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import pytest
+lazy import httpx
 
 from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from tests.portal.support.html import Page
 from tests.reporting.entries import CYCLE
-
-if TYPE_CHECKING:
-    import httpx
 
 YEAR = f"/nam/{CYCLE}"
 

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import csv
 import re
+from collections.abc import Callable
 from datetime import date, datetime
 from decimal import Decimal
 from html import unescape
 from io import BytesIO, StringIO
-from typing import TYPE_CHECKING
 
 import openpyxl
 import pytest
 from markupsafe import Markup
+lazy import httpx
+lazy from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from services.portal.core.rendering.elements import Elements
 from services.portal.core.rendering.formatting import Formatter
@@ -27,13 +30,6 @@ from tests.support.empty_read_models import start_projector
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.words.codes import WORDS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    import httpx
-    from fastapi import FastAPI
-    from sqlalchemy import Engine
 
 YEAR = f"/nam/{CYCLE}"
 AUTHORITY = CYCLE.partition("/")[0]

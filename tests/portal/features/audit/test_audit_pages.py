@@ -5,11 +5,15 @@ from __future__ import annotations
 import json
 from base64 import b64decode
 from collections import Counter
+from collections.abc import Callable
 from hashlib import sha256
 from html import unescape
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
+lazy import httpx
+lazy from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from services.archive.check_results import (
     VerificationRecord,
@@ -36,14 +40,6 @@ from tests.reporting.year import event_at, year_2020
 from thidua.audit.checks import CHECKS
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.merkle import included, leaf_hash
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
-    from sqlalchemy import Engine
 
 YEAR = f"/nam/{CYCLE}"
 

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
 import pytest
+lazy import httpx
 
 from tests.portal.support.html import Page
 from tests.reporting.year import year_2020
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    import httpx
 
 
 def position_of(word: str) -> int:

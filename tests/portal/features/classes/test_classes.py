@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from decimal import Decimal
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
+
+lazy import httpx
+lazy from fastapi import FastAPI
 
 from tests.portal.support.story_sites import told
 from tests.reporting.year import autumn, spring
 from tests.units import year_2020 as year
 from thidua.contracts import classes as c
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
 
 PAGES: Final = ("/xep-hang", "/don-vi/CBG", "/don-vi/LCA")
 CLASSES: Final = c.ClassesAdopted(

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
+lazy import httpx
+lazy from fastapi import FastAPI
 
 from tests.ballots.commendation_events import DECIDED, RESCUE, TURNED_DOWN
 from tests.portal.support.story_sites import told
 from tests.units.year_2020 import MINISTRY
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
 
 ANEW = {"commendation": "kt-lca-2", "name_vi": "Thư viện <b>tỉnh</b>"}
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import AsyncIterator, Callable
 
 import pytest
+lazy import httpx
 
 from services.portal.features.conference.conference import members_without_keys
 from tests.portal.features.conference.stages import CONFERENCE, first, stage
@@ -14,15 +15,9 @@ from tests.portal.support.moments import chair_opens
 from tests.portal.support.open_desk import stopped_before
 from thidua.contracts.units import KeyRevoked
 from thidua.deciding.offers import hypothetical_event
+lazy from services.tools.demo.format import Line
 
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable
-
-    import httpx
-
-    from services.tools.demo.format import Line
-
-    Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
+type Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
 
 
 def sla_votes(line: Line) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 import httpx
 import pytest
@@ -11,13 +11,9 @@ import pytest
 from tests.portal.features.conference.stages import CONFERENCE, first, stage
 from tests.portal.support.moments import chair_opens
 from tests.portal.support.open_desk import stopped_before
+lazy from services.tools.demo.format import Line
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.tools.demo.format import Line
-
-    Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
+type Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
 
 
 def second_count(line: Line) -> bool:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, Page, expect
 
 from tests.portal.support.clicking import click_on
 from tests.portal.support.html import Page as Html
@@ -14,13 +14,7 @@ from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.review_questions import confirm_all
 from tests.shared.server.browser.actions import follow
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Locator, Page
-
-    from services.tools.demo.format import Line
+lazy from services.tools.demo.format import Line
 
 pytestmark = pytest.mark.page
 PAGE = f"/ban-lam-viec/{AUTHORITY}/ho-so/{AUTHORITY}/BGPB/2020"

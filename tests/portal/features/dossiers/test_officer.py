@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import pytest
 from lxml import html
 
 from tests.portal.features.workspace.correcting.finished_year import MERIT
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, text_of
 from tests.portal.support.open_desk import seed_lines, stopped_before
-
-if TYPE_CHECKING:
-    from services.tools.demo.format import Line
+lazy from services.tools.demo.format import Line
 
 PAGE = "/ban-lam-viec/BVHTTDL/ho-so/BVHTTDL/BGPB/2020"
 NAMES = ("Sở VHTTDL Lào Cai", "Sở VHTTDL Lai Châu", "Sở VHTTDL Lạng Sơn", "Sở VHTTDL Sơn La")

@@ -6,12 +6,12 @@ import base64
 import io
 import json
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import httpx
 import openpyxl
 import pytest
 from starlette.types import Message
+lazy from fastapi import FastAPI
 
 from tests.portal.support.html import Page
 from tests.shared.excel.workbooks import CYCLE, EVENTS, rules_2020, score_sheet
@@ -19,9 +19,6 @@ from thidua.excel.checking import check
 from thidua.excel.container import MAX_FILE
 from thidua.excel.exporting import exported
 from thidua.excel.rules import KINDS, parse_events
-
-if TYPE_CHECKING:
-    from fastapi import FastAPI
 
 SAVED = Path(__file__).parents[3] / "shared" / "excel" / "saved"
 

@@ -7,8 +7,9 @@ import html
 import io
 import json
 import re
+from collections.abc import AsyncIterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 import openpyxl
@@ -24,9 +25,6 @@ from thidua.excel.book import open_book
 from thidua.excel.cells import text_of
 from thidua.excel.container import MAX_FILE
 from thidua.excel.forms import FORMS
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 SCORES = "score-sheet-submitted"
 

@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 import httpx
 import pytest
 
 from services.reporting.engine.database import open_engine
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 from tests.support.empty_read_models import start_projector
 from tests.support.paths import SEED
 from tests.support.played import played, with_lines
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from services.tools.demo.format import Line
 
 JULY: Final = datetime.fromisoformat("2020-07-15T08:00:00+07:00")
 CLUSTER_PAGE: Final = "/ban-lam-viec/BVHTTDL/dieu-hanh/BVHTTDL/BGPB/2020"

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Final
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 from typer.testing import CliRunner
 
 from services.portal.features.keys.key_pages import TEMPLATES
@@ -17,12 +19,6 @@ from thidua.cli.app import app
 from thidua.client.key_request import KeyRequest
 from thidua.contracts import units as u
 from thidua.signing import SigningKey
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.page
 

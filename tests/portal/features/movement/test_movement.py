@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable
+from pathlib import Path
 
 import pytest
+lazy import httpx
+lazy from fastapi import FastAPI
 
 from tests.pledges.inspection_events import FOUND, MENDED, PLAN
 from tests.pledges.movement_events import HOMESTAY, LEARNED, NOTED
 from tests.portal.support.story_sites import told
 from tests.units import year_2020 as year
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
 
 
 @pytest.mark.everyday("movement")

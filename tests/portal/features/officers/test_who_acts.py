@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable
+from pathlib import Path
 
 import pytest
+lazy import httpx
+lazy from fastapi import FastAPI
 
 from tests.portal.support.story_sites import DAY, told
 from tests.reporting.entries import MINISTRY, unit
 from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
 
 
 def merged(*units: str, into: str = "DBN") -> u.UnitMerged:

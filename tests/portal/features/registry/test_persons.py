@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
 
 import pytest
+lazy import httpx
+lazy from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from services.common.vault import Vault
 from services.reporting.engine.database import open_engine
@@ -13,14 +17,6 @@ from services.reporting.projector.rebuild import rebuild
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row
 from tests.portal.support.sites import site_on
 from tests.support.empty_read_models import start_projector
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from pathlib import Path
-
-    import httpx
-    from fastapi import FastAPI
-    from sqlalchemy import Engine
 
 pytestmark = pytest.mark.slow
 

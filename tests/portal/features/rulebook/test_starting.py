@@ -5,12 +5,13 @@ from __future__ import annotations
 import json
 from datetime import UTC, date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, cast
+from pathlib import Path
+from typing import cast
 
 import pytest
 
 from services.portal.core.desk.form_validation import validate_form
-from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.desk.tasks import Task, available_tasks
 from services.portal.core.ledger.ledger import Ledger, empty_ledger, load_service_rules
 from services.portal.features.home.next_year_setup import NextYearChecklist, next_year_checklist
 from services.portal.features.rulebook.initial_rules import (
@@ -27,11 +28,6 @@ from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Title
 from thidua.deciding.genesis import founding_events
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from services.portal.core.desk.tasks import Task
 
 NOW = datetime(2026, 12, 21, 3, tzinfo=UTC)
 TODAY = NOW.date()

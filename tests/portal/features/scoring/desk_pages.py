@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 import pytest
 
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import stopped_before
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from services.tools.demo.format import Line
+lazy from services.tools.demo.format import Line
 
 
 async def desk_of(

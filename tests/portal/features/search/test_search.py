@@ -5,10 +5,13 @@ from __future__ import annotations
 import csv
 import io
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 import openpyxl
 import pytest
+lazy import httpx
+lazy from fastapi import FastAPI
+lazy from sqlalchemy import Engine
 
 from services.portal.features.search.search_pages import PAGE_SIZE
 from tests.portal.support.html import Page
@@ -17,13 +20,6 @@ from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding, year_2020
 from tests.support.empty_read_models import start_projector
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    import httpx
-    from fastapi import FastAPI
-    from sqlalchemy import Engine
 
 
 @pytest.mark.everyday("search")

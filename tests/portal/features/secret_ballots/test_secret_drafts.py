@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import AsyncIterator
+from typing import Final
 
 import httpx
 import pytest
@@ -11,11 +12,7 @@ import pytest
 from tests.portal.support.forms import to_be_signed
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import stopped_before
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
-
-    from services.tools.demo.format import Line
+lazy from services.tools.demo.format import Line
 
 CHAIR: Final = "/ban-lam-viec/LCH"
 HALL: Final = f"{CHAIR}/hoi-nghi/BVHTTDL/BGPB/2020"

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import httpx
 import pytest
+lazy from sqlalchemy import Engine
 
 from services.reporting.queries.secret_ballots.tracker_search import MIN_PREFIX_LENGTH
 from services.reporting.settings import ArchiveReaderSettings
 from tests.ballots.secret_ballots.phieu_kin import NAME, VOTED, is_open
 from tests.ballots.year_2020 import UNITS, accept
 from tests.portal.support.html import Page
-from tests.portal.support.sites import followed, site_on
+from tests.portal.support.sites import Visit, followed, site_on
 from tests.reporting.entries import CYCLE
 from tests.reporting.secret_ballot import counted, entries
 from thidua.client.receipts import ReceiptClaims, hash_in, sign_receipt, tracker_in
@@ -21,13 +22,6 @@ from thidua.contracts import secret_ballots as s
 from thidua.errors import SettingsError
 from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sqlalchemy import Engine
-
-    from tests.portal.support.sites import Visit
 
 SEARCH = f"/v1/cycles/{CYCLE}/ballots/{NAME}/tracker"
 PAGE = f"/nam/{CYCLE}/bo-phieu/{NAME}"

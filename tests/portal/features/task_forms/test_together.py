@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import AsyncIterator
 
 import httpx
 import pytest
@@ -13,9 +13,6 @@ from tests.portal.features.task_forms.award_decision import ALL, DECIDED, decide
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk, stopped_before
 from thidua.contracts.declared import BY_WORD
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator
 
 
 @pytest.fixture(scope="module")

@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from tests.portal.features.task_forms.award_decision import ALL, DECIDED, decides
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.review_questions import confirm_all
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Page
 
 
 @pytest.mark.page

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from decimal import ROUND_HALF_UP, Decimal
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+lazy from sqlalchemy import Engine
 
 from services.portal.features.voting.counting_minutes import format_percentage
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.portal.support.html import Page
-from tests.portal.support.sites import followed, site_on
+from tests.portal.support.sites import Visit, followed, site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.secret_ballot import counted, entries
 from tests.reporting.year import founding
@@ -22,13 +24,6 @@ from thidua.audit.secret_ballots import archives_in
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.log.entry import read_entry
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sqlalchemy import Engine
-
-    from tests.portal.support.sites import Visit
 
 MINUTES = f"/v1/cycles/{CYCLE}/ballots/{{}}/minutes"
 PAGE = f"/nam/{CYCLE}/bo-phieu/{{}}/bien-ban"

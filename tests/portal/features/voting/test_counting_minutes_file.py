@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from contextlib import ExitStack
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
+lazy from fastapi import FastAPI
 
 from services.archive.store import SealedLog
 from services.portal.features.voting.documents import record_number
@@ -24,12 +27,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.tlog.notes import unsigned
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from fastapi import FastAPI
 
 PAGE = f"/nam/{CYCLE}/bo-phieu/{{}}/bien-ban"
 FILE = f"{PAGE}.docx"

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from datetime import datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import httpx
 import pytest
@@ -12,16 +13,11 @@ import pytest
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import collect_cycle_events
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import Line, read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk, with_rules
 from tests.support.paths import TIE_FOR_ONE_PLACE
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from services.tools.demo.format import Line
 
 AT: Final = datetime(2025, 12, 25, 8, 31, tzinfo=LOCAL)
 ALL: Final = ("LCI", "PTO", "TNN")

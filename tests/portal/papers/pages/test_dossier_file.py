@@ -6,12 +6,13 @@ import io
 import json
 import subprocess
 import zipfile
+from collections.abc import Iterator
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import httpx
 import pytest
+lazy from sqlalchemy import Engine
 
 from services.portal.core import desk
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
@@ -28,11 +29,6 @@ from tests.reporting.year import year_2020
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV2
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sqlalchemy import Engine
 
 SENT = {"to-trinh": b"%PDF submission", "bao-cao-thanh-tich": b"%PDF achievements"}
 SIGNED = "5c" * 32

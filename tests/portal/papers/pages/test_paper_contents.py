@@ -4,27 +4,21 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
+lazy import httpx
 
 from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.pledges.inspection_events import FOUND, MENDED, PLAN
 from tests.pledges.movement_events import HOMESTAY
-from tests.portal.support.sites import followed, site_on
+from tests.portal.support.sites import Visit, followed, site_on
 from tests.portal.support.story_sites import DAY, told
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import autumn, conference, founding, rulebook, spring
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts.commendations import CommendationRevoked
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    import httpx
-
-    from tests.portal.support.sites import Visit
 
 MINUTES = "/van-ban/bien-ban-kiem-tra-phong-trao"
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import UTC, date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -13,11 +14,11 @@ from services.portal.papers.layout.details import TICK, Details
 from services.portal.papers.layout.provenance import Provenance
 from services.portal.papers.layout.word import to_word
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
-from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projector.as_of import read_models_as_of
 from services.reporting.queries.registry.body_names import signer_title_for_organisation
 from tests.ballots.commendation_events import DECIDED, RESCUE
-from tests.portal.support.word_files import read_word
+from tests.portal.support.word_files import WordFile, read_word
 from tests.reporting import year
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.rules.recorded_year import recorded_year
@@ -25,13 +26,6 @@ from tests.support.played import played
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.reporting.engine.snapshot import ReadSnapshot
-    from tests.portal.support.word_files import WordFile
 
 pytestmark = pytest.mark.slow
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from importlib.resources import files
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
+lazy from playwright.sync_api import Page
 
 RUN: Final = """(everyImpact) => {
 for (const fold of document.querySelectorAll("details")) fold.open = true;

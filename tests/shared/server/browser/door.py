@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import threading
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final, Self, override
+from types import TracebackType
+from typing import Any, Final, Self, override
 
 import uvicorn
 from cryptography.hazmat.primitives.serialization import (
@@ -21,10 +23,6 @@ from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
 from thidua.signing import SigningKey, parse_jws
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from types import TracebackType
 
 PROBLEM: Final = "application/problem+json"
 HTML: Final = "text/html; charset=utf-8"

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
+
+lazy from playwright.sync_api import Page
 
 from tests.shared.server.browser.actions import screenshot
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Page
 
 READABLE: Final = """(() => {
   const light = (colour) => {

@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
+lazy from playwright.sync_api import Page
 
 _SAVABLE = """(fields) => fields.filter((field) => {
   const inputs = [...field.form.elements];

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import pytest
+lazy from playwright.sync_api import Page
 
 from tests.shared.server.browser.sending import KID, ROOT, WORDS, door, open_key, page, script
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from tests.shared.server.browser.door import Door
+lazy from tests.shared.server.browser.door import Door
 
 __all__ = ["door", "page"]
 

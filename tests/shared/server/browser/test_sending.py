@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pytest
+lazy from playwright.sync_api import Page
 
 from tests.shared.server.browser.door import Chains, Door
 from tests.shared.server.browser.sending import (
@@ -23,9 +24,6 @@ from thidua.client.door_client import Publisher
 from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
 from thidua.signing import parse_jws
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 __all__ = ["door", "page"]
 

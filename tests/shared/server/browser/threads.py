@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
-from typing import TYPE_CHECKING, override
+from pathlib import Path
+from typing import override
 
 from services.tools.demo.sandbox import Sandbox, sandbox
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from services.tools.demo.format import Scenario
+lazy from services.tools.demo.format import Scenario
 
 
 def in_thread(function, *arguments):

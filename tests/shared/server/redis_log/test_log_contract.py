@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any
+from collections.abc import AsyncIterator, Iterator
+from typing import Any
 
 import pytest
 
@@ -26,9 +27,6 @@ from thidua_server.redis_log.entry_index import EntryIndex, Indexed, Place
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import RedisServer
 from thidua_server.service.stream_reader import new_client
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterator
 
 
 class TestMemory(LogContract):

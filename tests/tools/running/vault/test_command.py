@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 import redis
-from typer.testing import CliRunner
+from typer.testing import CliRunner, Result
 
 from services.tools.demo.sandbox import JUDGES
 from services.tools.running.vault_commands import (
@@ -27,12 +29,6 @@ from thidua.client.publisher_client import PublisherClient
 from thidua.log import Entry, Names
 from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey, parse_jws
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from typer.testing import Result
 
 pytestmark = pytest.mark.system
 NAME = "Nguyễn Thị Sông Hương"

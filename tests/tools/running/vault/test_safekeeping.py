@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import stat
 from datetime import date
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import redis
-from typer.testing import CliRunner
+from typer.testing import CliRunner, Result
 
 from services.caretaker.backups.vault_backup import FILE, read_vault_backup
 from services.common.vault import Vault, VaultInUseError
@@ -17,11 +17,6 @@ from tests.audit.persons import NAMES, REFS, commitment, erased, row
 from tests.reporting.entries import AUTHORITY, MINISTRY, Entries
 from thidua.log import Names
 from thidua.tlog.faults import ArchiveFaultError
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from typer.testing import Result
 
 BASIS = "Điều 14 Luật 91/2025/QH15"
 

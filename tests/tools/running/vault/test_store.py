@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import stat
+from collections.abc import Iterator
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import psycopg
 import pytest
@@ -19,10 +21,6 @@ from services.common.vault import (
     VaultUnavailableError,
 )
 from tests.audit.persons import CYCLE, NAMES, REFS, commitment, row
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 TODAY = date(2026, 2, 10)
 

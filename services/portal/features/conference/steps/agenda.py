@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.conference import OFFICES, item_key
 from services.portal.features.conference.steps import meeting, next_year, questions, secret_ballot
 from services.portal.features.conference.steps.running_ballot import ballot_step
-from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.steps.step import Screen, Step
 from services.portal.features.conference.vote_cells import question_title
 from services.portal.features.secret_ballots.secret_tasks import voiding_way
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from services.ballots.queries import AgendaItem
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.ballots.queries import AgendaItem
 
 # A title's code has no capital letter, so it cannot be one of these.
 _OPENING: Final = "Opening"

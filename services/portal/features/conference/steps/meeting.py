@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping, Sequence
+from typing import Final
 
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.desk.task_seasons import early_conference_notice
 from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.tabs import Link
-from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.steps.step import Screen, Step
 from services.reporting.projections.scoring.ranking import find_ranking
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.facts import Fact
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.portal.core.workspace.cells import Cell
+lazy from services.portal.core.workspace.facts import Fact
 
 _STATUSES: Final = {
     "present": ("Có mặt", "Present"),

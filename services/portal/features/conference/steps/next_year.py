@@ -2,25 +2,22 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, assert_never, cast
+from typing import assert_never, cast
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
 from services.portal.core.signing.activation_question import ACTIVATION_FIELD, activation_question
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.meeting import links_to_presiding
-from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.steps.step import Screen, Step
 from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.deciding.registry import regulation_in_force
-
-if TYPE_CHECKING:
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.core.workspace.facts import Fact
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.workspace.cells import Cell
+lazy from services.portal.core.workspace.facts import Fact
 
 
 def awaits_next_year(request: DeskRequest, cycle: str) -> bool:

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Final, get_args
+from typing import Final, get_args
 
 from services.ballots import queries as ballots
 from services.portal.core.workspace.facts import Fault
-from services.portal.features.conference.steps.step import Review, Step
+from services.portal.features.conference.steps.step import Review, Screen, Step
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from services.ballots.queries import AgendaItem, NextVote
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.ballots.queries import AgendaItem, NextVote
+lazy from services.portal.core.workspace.cells import Cell
 
 _NO_COUNT: Final = Word(
     "Hãy ghi số phiếu của ít nhất một đơn vị.", "Enter at least one unit's votes."

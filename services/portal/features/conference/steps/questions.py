@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.conference import OFFICES, item_key
 from services.portal.features.conference.steps import paper_slips, secret_ballot
-from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.steps.step import Screen, Step
 from services.portal.features.conference.vote_cells import question_title
 from services.reporting.queries.voting.ballot_queries import find_ballot_summary
 from thidua.contracts import ballots as b
 from thidua.contracts.secret_ballots import ElectionDrafted
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
-
-    from services.ballots.queries import AgendaItem, Candidate, NextVote
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.ballots.queries import AgendaItem, Candidate, NextVote
+lazy from services.portal.core.workspace.cells import Cell
 
 _OPEN: Final = "cong-khai"
 _PAPER: Final = "giay"

@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.field_names import event_field
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.meeting import step_of_another
-from services.portal.features.conference.steps.step import HandRow, Step
+from services.portal.features.conference.steps.step import HandRow, Screen, Step
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from services.portal.features.conference.steps.step import Screen
 
 _FURTHER_HANDS: Final = "Ghi bổ sung đơn vị chưa biểu quyết"
 _NO_HANDS: Final = Word(

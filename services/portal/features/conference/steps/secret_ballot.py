@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Sequence
+from datetime import datetime, timedelta
+from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.forms.form_parsing import format_input, parse_local_datetime
@@ -13,7 +14,7 @@ from services.portal.features.conference.authority_shares import (
     keepers_of_ballot,
     keepers_of_new_key,
 )
-from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.steps.step import Screen, Step
 from services.portal.features.conference.vote_cells import question_title
 from services.portal.features.secret_ballots.secret_drafts import new_uuid
 from thidua.clock import format_instant
@@ -22,13 +23,7 @@ from thidua.contracts.secret_ballots import ElectionDrafted
 from thidua.excel.cells import CellFaultError
 from thidua.refusals import Code
 from thidua.words.codes import Word
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from datetime import datetime
-
-    from services.portal.core.workspace.cells import Cell
-    from services.portal.features.conference.steps.step import Screen
+lazy from services.portal.core.workspace.cells import Cell
 
 _UNITS_NEEDED: Final = 2
 _MINUTES: Final = 10

@@ -2,21 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import timedelta
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from datetime import datetime, timedelta
+from typing import Any, Final, NamedTuple
 
 from markupsafe import Markup
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.display_names import task_title
-from services.portal.core.desk.tasks import available_tasks
+from services.portal.core.desk.tasks import Task, available_tasks
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser
 from services.portal.core.signing.review_checks import review_findings
-from services.portal.core.workspace.cells import NO_OPTIONS
+from services.portal.core.workspace.cells import NO_OPTIONS, Cell, Kind
 from services.portal.core.workspace.editor import YearEditor
-from services.portal.core.workspace.facts import Fact
+from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.planner import Planner
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.conference import (
@@ -26,23 +27,15 @@ from services.portal.features.conference.conference import (
 )
 from thidua.contracts.ballots import VoteCast, VoteCorrected
 from thidua.contracts.base import next_year
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-    from datetime import datetime
-
-    from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.task_seasons import EarlyNotice
-    from services.portal.core.desk.tasks import Task
-    from services.portal.core.ledger.ledger import LiveLedger
-    from services.portal.core.signing.findings import Question
-    from services.portal.core.workspace.cells import Cell, Kind
-    from services.portal.core.workspace.draft import Draft
-    from services.portal.core.workspace.facts import Fault
-    from services.reporting.projections.scoring.ranking import Ranking
-    from thidua.contracts import EventData
-    from thidua.contracts.pledges import PledgeDraftedV3, Target
-    from thidua.contracts.secret_ballots import ElectionDrafted
+lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.desk.task_seasons import EarlyNotice
+lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.signing.findings import Question
+lazy from services.portal.core.workspace.draft import Draft
+lazy from services.reporting.projections.scoring.ranking import Ranking
+lazy from thidua.contracts import EventData
+lazy from thidua.contracts.pledges import PledgeDraftedV3, Target
+lazy from thidua.contracts.secret_ballots import ElectionDrafted
 
 _SERVICES: Final = ("ballots", "pledges")
 _MINUTES: Final = (2, 5, 10, 15, 30, 60)
