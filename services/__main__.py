@@ -5,8 +5,6 @@ The launcher of the system's processes: ``python -m services run door|units|ball
 processes: ``projector``, ``archive`` and ``web``.
 """
 
-from __future__ import annotations
-
 import faulthandler
 import os
 import signal

@@ -1,7 +1,5 @@
 """A parser that exceeds a limit is stopped, and the next file is parsed as usual."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

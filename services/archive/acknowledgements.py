@@ -6,8 +6,6 @@ client. An acknowledgement covers exactly the events found so far. It silences `
 and changes neither the audit page nor ``thidua verify``.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, dataclass
 from pathlib import Path

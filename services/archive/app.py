@@ -1,7 +1,5 @@
 """Assembly of the archive service, the only process that writes the log's archive and holds the key to sign it."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Sequence

@@ -5,8 +5,6 @@ The same safety rules apply as for the ``thidua log trim`` command. Only backed-
 ``thidua backup`` records in Redis how far its last backup reaches.
 """
 
-from __future__ import annotations
-
 import asyncio
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The stored results of the archive's self-verification, and the status indicators that summarise them on web pages."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from dataclasses import asdict, dataclass, replace

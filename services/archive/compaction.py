@@ -9,8 +9,6 @@ A full tile is verified before its partial tiles are deleted. A pack holds the c
 1,024 positions, with their cosignatures.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable, Iterator

@@ -4,8 +4,6 @@ Collection of cosignatures from witnesses, which are independent servers that co
 Each witness receives a proof that the latest checkpoint extends the last one that it saw.
 """
 
-from __future__ import annotations
-
 import asyncio
 from http import HTTPStatus
 from typing import Final

@@ -4,8 +4,6 @@ Reading of accepted, archived events after a cursor, for the subscriber streams,
 A cursor is a position and a prefix of the Merkle root at that position, so it identifies one history.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

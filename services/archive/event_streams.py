@@ -7,8 +7,6 @@ the archive no longer has, such as after a restore. Several hosts may write to o
 same id, and Redis accepts it once.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time

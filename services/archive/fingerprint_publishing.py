@@ -1,7 +1,5 @@
 """Publication of signed fingerprints (hashes) of the read models in the archive, whenever the log is idle."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import replace

@@ -5,8 +5,6 @@ Redis can silently lose the end of the log in a restart. The gate therefore clos
 reopens after all archived entries have been compared byte for byte with the log.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Final

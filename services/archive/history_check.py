@@ -1,7 +1,5 @@
 """A check that the read models were built from this event log and not from a different one."""
 
-from __future__ import annotations
-
 import asyncio
 
 from sqlalchemy.exc import SQLAlchemyError

@@ -1,7 +1,5 @@
 """The unresolved integrity problems of the log and its read models, for the pages, ``thidua status`` and the metrics."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final

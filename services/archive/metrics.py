@@ -1,7 +1,5 @@
 """Prometheus metrics of the archive service."""
 
-from __future__ import annotations
-
 from thidua_server.service.metrics import Metrics
 
 

@@ -1,7 +1,5 @@
 """The conversion of an archived log entry to the CloudEvent that subscribers receive from their streams or the HTTP feed."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """The guard against serving read models that do not know of every takedown yet."""
 
-from __future__ import annotations
-
 import json
 import threading
 from typing import Final

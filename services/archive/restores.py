@@ -6,8 +6,6 @@ process copies it to a file, because the pages have no access to Redis, and remo
 event is archived.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Iterable, Iterator, Mapping

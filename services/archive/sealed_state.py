@@ -5,8 +5,6 @@ The cache is derived from the archive. It may be deleted while no writer runs, i
 read again. It is trusted only for the Merkle tree that it was written for.
 """
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Iterator

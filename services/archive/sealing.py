@@ -4,8 +4,6 @@ The loop that copies new log entries to the archive and signs a checkpoint that 
 Only one process does this, and it also decides whether writes to the log are allowed. Its replicas stand by.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Final

@@ -1,7 +1,5 @@
 """The archive's self-verification: runs ``thidua verify`` in a subprocess while the log is idle and stores the result."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

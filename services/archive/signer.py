@@ -1,7 +1,5 @@
 """The private keys that sign the archive's notes, and the signing of notes that are older than one of them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """The files that make up the archive at one checkpoint: their listing, and a streamed ZIP file of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from io import RawIOBase

@@ -7,8 +7,6 @@ signature, key and link to the previous event are checked before sealing, so an 
 in Redis is caught here. Anyone can verify a copy of the directory without this program.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

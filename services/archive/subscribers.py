@@ -1,7 +1,5 @@
 """Lookup of the external systems that have their own Redis event stream. They are listed only in the Redis access list."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 SUBSCRIBER: Final = "subscriber-"

@@ -5,8 +5,6 @@ Verification check V15 proves that the signed hashes follow from the log. This c
 altered afterwards, which nothing else would reveal while the log is idle.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Callable

@@ -6,8 +6,6 @@ processed by every service, and covered by a checkpoint that enough independent 
 signed.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import chain, islice
 from pathlib import Path

@@ -5,8 +5,6 @@ When an election closes, it appends *chair elected* itself. Its rules are ``JUDG
 ``domain/voting/roll_call.py``. It also serves the voting page.
 """
 
-from __future__ import annotations
-
 from faststream.asgi import AsgiFastStream
 from faststream.redis import RedisBroker, StreamSub
 

@@ -1,7 +1,5 @@
 """The typed interface through which other services read the ballots service's state."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from datetime import date, datetime
 from functools import cached_property

@@ -4,8 +4,6 @@ Composition root of the ``caretaker`` process.
 It connects to nothing when it starts, because it must keep working while Redis or the database is down.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import AsyncIterator

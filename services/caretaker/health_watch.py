@@ -1,7 +1,5 @@
 """The caretaker's job that runs the checks of ``thidua status``, alerts about problems and sends the heartbeat."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable

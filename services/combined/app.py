@@ -1,7 +1,5 @@
 """Composition root of the ``reporting`` process, which runs projector, archive and portal together."""
 
-from __future__ import annotations
-
 from fastapi import FastAPI
 
 from services.archive.app import ArchiveComponent

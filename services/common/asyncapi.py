@@ -5,8 +5,6 @@ FastStream derives the consumers from the apps; the writes done by Lua scripts a
 golden`` saves the document.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from datetime import date, datetime

@@ -6,8 +6,6 @@ if its battery is dead. Arrival times never decrease, so one event at that momen
 make the following events late.
 """
 
-from __future__ import annotations
-
 import ctypes
 import sys
 import time

@@ -1,7 +1,5 @@
 """Parsing of database URLs, including PostgreSQL's two ways to name several hosts."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 from urllib.parse import unquote

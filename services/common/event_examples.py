@@ -1,7 +1,5 @@
 """One complete example event of each type, for the door's JSON catalogue and the portal's pages."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The order of a queue whose items are independent, so that one that keeps failing does not hold up the others."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Collection, Hashable, Iterable
 from typing import Final, NamedTuple

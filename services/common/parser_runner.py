@@ -5,8 +5,6 @@ A small file can make a parsing library use unlimited memory or time, so no serv
 The subprocess is reused, because importing the libraries costs more than parsing an ordinary file.
 """
 
-from __future__ import annotations
-
 import atexit
 import inspect
 import logging

@@ -1,7 +1,5 @@
 """The application factory of each service process, and the imports that the processes share."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from typing import Final
 

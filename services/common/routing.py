@@ -4,8 +4,6 @@ The routing table that maps each path of the public site to the process that ser
 `make golden` generates the proxy configuration in `deploy/` from it; the sandbox's proxy reads it directly.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final, Literal, NamedTuple, TypeAlias
 

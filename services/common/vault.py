@@ -5,8 +5,6 @@ A record of each erasure remains, but it identifies nobody: it holds a random ``
 already public.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Admission checks for incoming events: size, format, key, signature, audience and source, in that order."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The composition root of the door: builds the HTTP app and the stream readers for one log."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from functools import partial

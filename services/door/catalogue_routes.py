@@ -1,7 +1,5 @@
 """The routes that describe the event types and the refusal codes."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Response

@@ -1,7 +1,5 @@
 """Parsing of a client certificate's subject from a TLS proxy: RFC 4514 and the nginx, Apache, HAProxy and Caddy variants."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

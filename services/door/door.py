@@ -6,8 +6,6 @@ business rules. Its only key signs receipts and the events of the evidence store
 only after it has been stored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import nullcontext, suppress
 from typing import Final, Literal

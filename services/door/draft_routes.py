@@ -1,7 +1,5 @@
 """HTTP routes for drafts, which one person in a unit prepares and another reads, signs or returns."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Header, Path, Request, Response

@@ -5,8 +5,6 @@ Drafts expire in Redis. They are not part of the log or of any backup; the autho
 browser. A draft's id is the id of the event that it becomes, so the log shows whether it has been signed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Annotated, Any, Final

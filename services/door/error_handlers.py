@@ -1,7 +1,5 @@
 """The door's exception handlers, which return RFC 9457 problem details."""
 
-from __future__ import annotations
-
 from fastapi import FastAPI, Request, Response
 from fastapi.exceptions import RequestValidationError
 from redis.exceptions import RedisError

@@ -5,8 +5,6 @@ The door replicas build it from the log; whichever reads an entry first indexes 
 authoritative: every result is checked against the log entry at that position.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """The door's lines in its process's log about the events that it admits and turns away."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Descriptions of event types for the HTTP API: who may publish each, the schema of its data, and an example."""
 
-from __future__ import annotations
-
 import inspect
 from functools import cache
 from typing import Annotated, Any, Literal

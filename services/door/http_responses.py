@@ -1,7 +1,5 @@
 """The construction of the door's HTTP responses: media types, retry delays and ETags."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Rate limits and optional client authentication, which the door applies in addition to verifying signatures."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """The door's log reader: follows the log, indexes event positions, and looks up the outcome of events."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """The door's Prometheus metrics: accepted and rejected events, inbox lengths, publisher streams and evidence."""
 
-from __future__ import annotations
-
 from collections import Counter as Tally
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Response models and examples for the door's OpenAPI document."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field

@@ -1,7 +1,5 @@
 """The door's OpenAPI document."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from fastapi import FastAPI

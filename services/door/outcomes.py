@@ -1,7 +1,5 @@
 """The outcomes of submitted events that the log does not hold, and the requests that wait for an outcome."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The routes that report what the log holds: receipts, the heads of a key's chains and the log's status."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Annotated, Any, Final
 

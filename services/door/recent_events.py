@@ -1,7 +1,5 @@
 """The door's position in the log: the positions of recent events, and the number of events signed with each key."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

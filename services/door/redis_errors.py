@@ -1,7 +1,5 @@
 """The log's line for a failed call to Redis."""
 
-from __future__ import annotations
-
 import structlog
 from redis.exceptions import ResponseError
 

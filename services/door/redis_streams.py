@@ -1,7 +1,5 @@
 """Ingestion from publishers' Redis streams: an event added to ``in:<publisher>`` is handled like an HTTP request."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Mapping, Sequence

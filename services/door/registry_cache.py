@@ -1,7 +1,5 @@
 """The door's in-memory copy of the authorities' registries: keys, judge versions and the clusters' terminology."""
 
-from __future__ import annotations
-
 import json
 
 from thidua.clock import to_ms

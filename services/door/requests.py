@@ -1,7 +1,5 @@
 """Parsing of HTTP requests to the door: the body (with size and time limits), tokens, preferences and credentials."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """The door's responses to events: an HTTP status and a body, which is a receipt or problem details."""
 
-from __future__ import annotations
-
 import json
 from http import HTTPStatus
 from typing import Any, Final

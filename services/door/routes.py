@@ -1,7 +1,5 @@
 """The route to which publishers send their events."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from functools import partial
 from typing import Annotated, Final

@@ -1,7 +1,5 @@
 """The door's settings: the common service settings, request limits and client authentication."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from pydantic import Field

@@ -1,7 +1,5 @@
 """Request authentication: verifies the signed statement in a request against the keys registered in the log."""
 
-from __future__ import annotations
-
 from services.common.access.credentials import CURRENT
 from services.common.access.readers import check_client_token, check_unit_active
 from services.common.access.statements import check_statement

@@ -5,8 +5,6 @@ FastStream's own parser is not used, because it follows any offset and parses JS
 only ``traceparent`` is read, so that ``reply_to`` cannot make the door write to another stream.
 """
 
-from __future__ import annotations
-
 import json
 import struct
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """OpenTelemetry spans for receiving, verifying and storing events, and the trace context passed on with each event."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from types import TracebackType

@@ -1,7 +1,5 @@
 """The mail addresses of units and authorities: adding, unsubscribing and erasing them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

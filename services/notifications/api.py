@@ -1,7 +1,5 @@
 """The HTTP API with which units manage their mail addresses and cluster officers send reminders. Requests are signed."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Composition root of the ``notifications`` process."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable

@@ -1,7 +1,5 @@
 """Identification of the key that signed a request, from the read models."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 lazy from fastapi import Request

@@ -1,7 +1,5 @@
 """The delays between delivery attempts."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

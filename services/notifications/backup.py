@@ -5,8 +5,6 @@ Unsent mails and the log position for mail are left out. Those mails may have be
 restored service starts mailing at the end of the log.
 """
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

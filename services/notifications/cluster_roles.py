@@ -1,7 +1,5 @@
 """Queries that find the running years, and who may manage a unit's mail addresses."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from services.reporting.projections.keys.keys import keys

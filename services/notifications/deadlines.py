@@ -1,7 +1,5 @@
 """Composition of mails about deadlines: the automatic daily digest, and the reminder that a user sends by hand."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import date, datetime, timedelta

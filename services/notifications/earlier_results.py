@@ -1,7 +1,5 @@
 """The earlier entry whose place a result takes, so that its mail can say that it corrects another."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from services.reporting.projections.log.timeline import TimelineEntry, recorded_facts

@@ -1,7 +1,5 @@
 """What a change of the webhooks' setting means for their positions: where a new endpoint starts, and what a removed one misses."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final

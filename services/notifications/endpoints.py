@@ -5,8 +5,6 @@ Each endpoint has a position in the log (a cursor) instead of a queue. Its backl
 text that an authority has hidden in the meantime is not sent, and a replay only moves the cursor.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass

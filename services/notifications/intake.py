@@ -5,8 +5,6 @@ The log position is saved in the same transaction as the notices, so an event ta
 it is delivered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The Vietnamese text of each mail. Mails are plain text, so nothing that a user wrote can become markup."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The periodic job that composes mails from the queued notices of events and from approaching deadlines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The Prometheus metrics of the notification service."""
 
-from __future__ import annotations
-
 from thidua_server.service.metrics import Figures
 lazy from services.notifications.report import DeliveryReport
 

@@ -5,8 +5,6 @@ Notices of events are held back until their cycle has had no new ones for a whil
 gets one mail about all of them. An import or a conference therefore causes one mail, not dozens.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime, timedelta

@@ -1,7 +1,5 @@
 """Whether a mail's recipient can do what an event asks of it, where the event alone does not tell."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

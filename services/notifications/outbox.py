@@ -5,8 +5,6 @@ A mail is stored with its id before the first attempt and marked as sent afterwa
 repeats it with the same ``Message-ID``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The page that a mail's unsubscribe link opens, and the page that previews the mails of a sandbox (test) log."""
 
-from __future__ import annotations
-
 from collections import Counter
 from http import HTTPStatus
 from typing import Annotated, Any, Final

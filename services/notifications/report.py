@@ -1,7 +1,5 @@
 """The state of mail and webhook deliveries, for metrics and the operator. It contains no mail addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, field
 from typing import Any

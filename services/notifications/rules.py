@@ -1,7 +1,5 @@
 """The rules for who gets a mail about which event, as pure functions of the event."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The sentence with which a mail describes an event."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The settings of the notification service."""
 
-from __future__ import annotations
-
 import ssl
 import tomllib
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Sending of plain-text mail over SMTP with TLS. This module needs neither Redis nor a database."""
 
-from __future__ import annotations
-
 import re
 import smtplib
 import ssl

@@ -4,8 +4,6 @@ The service's own SQLite database: addresses, unsent notices and mails, and the 
 It is the only place where addresses are stored. Times are milliseconds since the Unix epoch.
 """
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager, closing
 from datetime import datetime
 from pathlib import Path

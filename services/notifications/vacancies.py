@@ -5,8 +5,6 @@ They follow from the seat's standing and not from an event, so a departure that 
 mailed too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from typing import Final

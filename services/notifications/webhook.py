@@ -4,8 +4,6 @@ Signing and sending of one webhook, as the Standard Webhooks specification descr
 This module needs neither Redis nor a database.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import hmac

@@ -4,8 +4,6 @@ The pledges service: it decides *pledge signed*, and the other events about the 
 Its rules are ``JUDGE``; those of a signature are in ``domain/pledge/signing.py``.
 """
 
-from __future__ import annotations
-
 from faststream.asgi import AsgiFastStream
 from faststream.redis import RedisBroker, StreamSub
 

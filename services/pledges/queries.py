@@ -1,7 +1,5 @@
 """The typed interface through which other services read the pledges service's state."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import TypeAlias
 

@@ -1,7 +1,5 @@
 """Composition root of the portal. This public process has access to neither Redis nor a key."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

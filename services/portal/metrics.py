@@ -1,7 +1,5 @@
 """Prometheus metrics of the portal."""
 
-from __future__ import annotations
-
 from typing import override
 
 from services.reporting.metrics import ReadModelMetrics

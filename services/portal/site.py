@@ -1,7 +1,5 @@
 """Assembly of the portal on one app: JSON API, pages, static files, error handlers and security headers."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 from typing import Any, Final

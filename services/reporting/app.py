@@ -5,8 +5,6 @@ It gets every entry, among them *report submitted*, *vote cast*, *chair elected*
 handlers of each event type are in ``projections/``.
 """
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """Lifecycle, health checks and metrics of a process whose components consume the log."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass

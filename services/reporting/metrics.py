@@ -1,7 +1,5 @@
 """Prometheus metrics of the read models and the projector."""
 
-from __future__ import annotations
-
 from collections import Counter
 from operator import itemgetter
 

@@ -1,7 +1,5 @@
 """The start-up, readiness and metrics of the projector within its process."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Settings of the processes that only read the archive."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Annotated, Final

@@ -1,7 +1,5 @@
 """The option of the commands that print in one language. It is apart, because the demo must start without slow imports."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

@@ -1,7 +1,5 @@
 """Running a command's work against the log in Redis, and printing its result."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """The message for an operator's event that the log did not record."""
 
-from __future__ import annotations
-
 from thidua.language import both
 lazy from thidua.client.door_client import Reply
 

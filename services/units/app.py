@@ -4,8 +4,6 @@ The units service: it decides *report submitted*, and the events about the regis
 Its rules are ``JUDGE``; those of a report are in ``domain/reports.py``.
 """
 
-from __future__ import annotations
-
 from faststream.asgi import AsgiFastStream
 from faststream.redis import RedisBroker, StreamSub
 

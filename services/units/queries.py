@@ -1,7 +1,5 @@
 """The typed interface through which other services read the units service's state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 from decimal import Decimal

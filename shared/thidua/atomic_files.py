@@ -1,7 +1,5 @@
 """Replacing a file so that readers see its old or its new content, even after a crash."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Cancellation that cannot be lost. Subscribers use it too, so it needs no library of the services."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection
 from typing import Any, Final

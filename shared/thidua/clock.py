@@ -1,7 +1,5 @@
 """Time handling: wire timestamps (UTC, milliseconds, ``Z``), local dates (+07:00), and the system clock."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, date, datetime, time, timedelta, timezone
 from functools import lru_cache

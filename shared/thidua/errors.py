@@ -1,7 +1,5 @@
 """Errors that this package raises on purpose, grouped by what the operator must do: retry, reject or stop."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from thidua.language import both, concat, english

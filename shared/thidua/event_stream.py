@@ -1,7 +1,5 @@
 """A subscriber's reading of its Redis stream, which pauses while Redis is away, silent, full or a replica."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Awaitable, Iterator

@@ -6,8 +6,6 @@ leave out what they cannot list. Use this module wherever the answer decides wha
 cosigned or audited.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Detection of a file's type from its content, and the check that its extension matches."""
 
-from __future__ import annotations
-
 import lzma
 import os
 import struct

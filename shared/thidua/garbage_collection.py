@@ -1,7 +1,5 @@
 """Garbage collector tuning for services and commands, whose objects mostly live until exit."""
 
-from __future__ import annotations
-
 import gc
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Reading of the files that a user names, which may be of any size: a video chosen by mistake, or a device."""
 
-from __future__ import annotations
-
 import errno
 from pathlib import Path
 from typing import BinaryIO, Final

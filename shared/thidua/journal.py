@@ -6,8 +6,6 @@ acknowledged and is truncated by the next append. A bad checksum on any other li
 modified the file, which is then left untouched.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import zlib

@@ -1,7 +1,5 @@
 """Texts in Vietnamese and English, and messages that can be printed in both or in either."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from enum import StrEnum
 from typing import NamedTuple, Self

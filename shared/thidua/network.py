@@ -1,7 +1,5 @@
 """The route of an HTTP request through an office network, and the reason when a connection fails."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Iterator
 from contextlib import suppress

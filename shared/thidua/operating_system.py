@@ -1,7 +1,5 @@
 """All platform-specific code for Linux, macOS and Windows: files, folders, locks and console encodings."""
 
-from __future__ import annotations
-
 import errno
 import os
 import sys

@@ -1,7 +1,5 @@
 """The operating system's reasons for a failed file operation, which Python gives only in English."""
 
-from __future__ import annotations
-
 import errno
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Ownership of the files that root creates for another account, as when its scheduled job flushes a program's outbox."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

@@ -5,8 +5,6 @@ A field that a later server adds is ignored. A state is a plain text, so that a 
 named ``rx`` is the time at which the event arrived, or the start of the day that a paper states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import date
 from decimal import Decimal

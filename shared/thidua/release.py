@@ -1,7 +1,5 @@
 """The warning that the installed version is not a release."""
 
-from __future__ import annotations
-
 from importlib.metadata import version
 
 from thidua.language import Bilingual

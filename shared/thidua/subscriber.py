@@ -1,7 +1,5 @@
 """A subscriber for FastStream that passes every accepted event to one handler, in order and at least once."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import logging

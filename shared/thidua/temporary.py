@@ -1,7 +1,5 @@
 """The location of temporary files that grow with the log."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from typing import Final

@@ -1,7 +1,5 @@
 """Vietnamese text handling: Unicode normalisation, collation, search, and number and date formats."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from datetime import date, datetime

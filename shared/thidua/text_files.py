@@ -1,7 +1,5 @@
 """Decoding of text from users' files and pipes: byte order marks, UTF-16, and detection of encoding damage."""
 
-from __future__ import annotations
-
 import codecs
 import re
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Blocking calls in daemon threads. Unlike those of ``asyncio.to_thread``, one that hangs does not keep the process from exiting."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Pools of verifying processes: how many a machine allows, and the error for a pool that has lost one."""
 
-from __future__ import annotations
-
 import math
 import os
 import sys

@@ -1,7 +1,5 @@
 """The gatekeeper opens only a log that still holds all that is sealed; the archive seals it once, in order."""
 
-from __future__ import annotations
-
 import errno
 from dataclasses import dataclass, field
 from pathlib import Path

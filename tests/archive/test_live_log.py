@@ -1,7 +1,5 @@
 """Following a real server's log through FastStream: read models, archive and gate together."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

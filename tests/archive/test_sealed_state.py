@@ -1,7 +1,5 @@
 """What the archive's writer keeps on disk of the entries it has sealed: a start reads no more than the rest, and forgets nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import override

@@ -1,7 +1,5 @@
 """The service verifies its own archive by the auditors' command, and says what that found and nothing more."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """An archive gives back the room of what it needs no longer: an hour later, never anything else, and no address is lost."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import tarfile

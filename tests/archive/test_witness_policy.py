@@ -1,7 +1,5 @@
 """The file with the archive's witnesses: nothing in it is no policy, and another log's is refused before anybody is asked."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Builders of every administrative event, which add it to an operator's log with random positions and times."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from contextlib import suppress

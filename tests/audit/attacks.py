@@ -1,7 +1,5 @@
 """The rows of the manual's table of what a dishonest operator can hide, and the manual's words for a report."""
 
-from __future__ import annotations
-
 import json
 from datetime import timedelta
 

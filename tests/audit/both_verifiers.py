@@ -1,7 +1,5 @@
 """Verification of an operator's log by ``thidua verify`` and by the JavaScript verifier."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Callable, Iterable, Iterator

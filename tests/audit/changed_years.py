@@ -1,7 +1,5 @@
 """Archives of the seed year with some of its lines changed."""
 
-from __future__ import annotations
-
 from services.tools.demo.format import read_scenario
 from tests.audit.sealed import sealed
 from tests.support.paths import SEED

@@ -1,7 +1,5 @@
 """A log whose server clock ran 400 days ahead for one event and was then corrected."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any

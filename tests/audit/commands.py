@@ -1,7 +1,5 @@
 """The auditor's commands, run in this process."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

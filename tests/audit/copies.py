@@ -1,7 +1,5 @@
 """Copies of a sealed archive, with methods that tamper with them as a holder of the log's key could."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

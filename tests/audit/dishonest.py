@@ -1,7 +1,5 @@
 """An operator that holds every server key but no unit's key, and runs the real judges and sealer in memory."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 from base64 import urlsafe_b64decode

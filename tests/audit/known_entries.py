@@ -1,7 +1,5 @@
 """Write the event types and the newest judge version that the JavaScript verifier can read."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

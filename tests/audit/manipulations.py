@@ -1,7 +1,5 @@
 """Ways to tamper with a sealed archive, each with the check that must detect it and the expected exit code."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

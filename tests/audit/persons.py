@@ -1,7 +1,5 @@
 """A test log with personal-data commitments, and the disclosures that open them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import date
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Logs that lost events, which their offices then resent or entered again."""
 
-from __future__ import annotations
-
 from tests.audit.attacks import declare_restore
 from tests.audit.dishonest import CYCLE, Operator, at, payload
 

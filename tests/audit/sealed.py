@@ -1,7 +1,5 @@
 """The archive of a played log, sealed in this process."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

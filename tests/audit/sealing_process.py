@@ -4,8 +4,6 @@ A process that seals entries and compacts the archive immediately, for tests to 
 Usage: ``python sealing_process.py REDIS FOLDER KEY ORIGIN``.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from itertools import count

@@ -1,7 +1,5 @@
 """Test logs of any length whose entries are validly signed and chained but were never judged."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -5,8 +5,6 @@ Every row of the manual's table is crossed with every administrative event. A sa
 default, and all of them with ``THIDUA_CROSSINGS=all``.
 """
 
-from __future__ import annotations
-
 import copy
 import os
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """``thidua ballot export``: the same ``.bel`` from every copy of the archive and from the log itself."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The exact verdict and first line when a loss meets an administrative event, or the log is newer than the verifier."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from random import Random
 

@@ -1,7 +1,5 @@
 """An alarm of the archive is lifted by a person with a reason that is kept, and never while its fault stands."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """After a clock that was far ahead the authority leads a log back to the right time, and every verifier follows."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from pathlib import Path
 

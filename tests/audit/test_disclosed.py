@@ -1,7 +1,5 @@
 """Disclosed personal data: each row opens its commitment, says by which entry it was erased, or fails as a proof."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """What a dishonest operator can hide, as the manual's table states it, and honest logs that must not look dishonest."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import subprocess

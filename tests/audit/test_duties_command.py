@@ -1,7 +1,5 @@
 """``thidua duties`` on a folder: what the judges would record now, what is owed first, in words and for programs."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

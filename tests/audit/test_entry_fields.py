@@ -1,7 +1,5 @@
 """What the writer of a log puts around an event is held by a check: changed, the log is refused by name."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

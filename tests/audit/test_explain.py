@@ -1,7 +1,5 @@
 """Every result of the seed year is explained by its chain; a forged or missing link of it is named."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

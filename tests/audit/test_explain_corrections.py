@@ -1,7 +1,5 @@
 """Explanations and minutes name corrections, reopenings and annulments, and do not rely on replaced events."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache

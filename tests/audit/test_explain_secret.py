@@ -1,7 +1,5 @@
 """A secret ballot explained from the log: every vote by its tracker, every key, and the sum added up again."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.tools.auditing.balloting import explain_ballot

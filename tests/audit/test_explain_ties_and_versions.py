@@ -1,7 +1,5 @@
 """An explanation names each tie with its step and figures, and the other versions of its result."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from typing import get_args

@@ -1,7 +1,5 @@
 """The explanation of a ballot marks the votes that do not count, and concludes in a sentence."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 import pytest

@@ -1,7 +1,5 @@
 """A copy of an archive over HTTP: only what is new comes, and nothing of it is believed."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import override

@@ -4,8 +4,6 @@ An honest operator is never accused, whatever mix of outages, restores, resent e
 A sample of random histories runs by default, and many more with ``THIDUA_CROSSINGS=all``.
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """A log that moved to a newer judge version within the year verifies, and the report counts both."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A system whose Redis was lost comes up again on the restored log, with the same figures, and goes on."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What an auditor or a reader may ask for as a moment of the log."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """A worker process that dies leaves the log unchecked; it never makes the log fail."""
 
-from __future__ import annotations
-
 import os
 from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context

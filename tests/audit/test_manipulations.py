@@ -1,7 +1,5 @@
 """Every manipulation of a folder is named by its check; what is cut or missing proves nothing, and never raises."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """``thidua minutes --docx``: the Word file of a sealed log, the same to the byte as the public page gives."""
 
-from __future__ import annotations
-
 import json
 import resource
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """JSON can spell one event in many ways. Whoever looks for a type in the log finds it in each of them."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

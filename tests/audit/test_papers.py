@@ -1,7 +1,5 @@
 """The year's papers: each from the page and from a copy of the archive, the same to the byte; no code where a name belongs."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

@@ -1,7 +1,5 @@
 """Published figures are believed to be an earlier release's only in the versions that it had, all of them."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.reporting.projector.fingerprint import projection_versions

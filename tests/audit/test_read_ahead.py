@@ -1,7 +1,5 @@
 """Events that are opened ahead of their turn fail where they stand, and vouch for no other entry."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A log that one key recorded from paper verifies, and every output says who recorded what."""
 
-from __future__ import annotations
-
 import httpx
 import pytest
 

@@ -1,7 +1,5 @@
 """Whoever has all rights in Redis can stop the log, but not change it: every manipulation shuts the gate and is named."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The auditor's commands on a folder: replay, diff and export, held to the policy before they say anything."""
 
-from __future__ import annotations
-
 import asyncio
 import csv
 import hashlib

@@ -1,7 +1,5 @@
 """A lost log is restored from its archive byte for byte, or not at all; services go on with it."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The sealer may die at any moment and the disk may refuse: every entry is sealed once, in order, or not yet."""
 
-from __future__ import annotations
-
 import errno
 import os
 import random

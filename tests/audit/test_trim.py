@@ -1,7 +1,5 @@
 """The log is trimmed only of what is sealed, final, backed up and followed; who starts later reads the archive for it."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import shutil

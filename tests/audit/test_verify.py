@@ -1,7 +1,5 @@
 """A sealed archive holds; every manipulation of it is named by the check that finds it."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Witnesses cosign what continues what they saw, and nothing else, whoever holds the log's key."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Iterator

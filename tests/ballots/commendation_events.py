@@ -1,7 +1,5 @@
 """A proposed commendation, and the decisions that grant and refuse it."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

@@ -4,8 +4,6 @@ Fixtures for the conference of 21/11/2020 at Lai Châu, up to whichever stage a 
 Every step is judged and must be recorded; only other services' events are added without validation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """Commendations in time: proposed by a unit for itself, decided by the authority with the exact sum, on no ballot."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The dossier to the ministry and its clocks: variants Y10 and Y18."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Chair and deputy of a year: carried over, recognised or refused (variant Y12)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

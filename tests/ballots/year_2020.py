@@ -5,8 +5,6 @@ They include only the events on which the award process depends: the registry, t
 registrations, the pledge, the worked example's ranking, and the proposals.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from typing import Final

@@ -1,7 +1,5 @@
 """``make bench``: speed and memory benchmarks, compared with raw baselines and other event stores."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """The benchmark of the wall-clock time that a voter waits for the verdict on a secret vote, with real processes."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing

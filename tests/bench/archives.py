@@ -5,8 +5,6 @@ Sealing one event at a time, as on a quiet log, uses the most space. The large a
 is sealed in batches of a thousand.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

@@ -1,7 +1,5 @@
 """Benchmarks of sealing and full verification, compared with third-party verifiers on the same archive."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The caretaker's extra backups with the default settings: in a province, in one ten times as large, and during a full hall."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Final, NamedTuple

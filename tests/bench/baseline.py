@@ -1,7 +1,5 @@
 """A release as a benchmark baseline: its source from git, and a log and a signed load that it prepares."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

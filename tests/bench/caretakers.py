@@ -1,7 +1,5 @@
 """``thidua serve`` with a first backup, and a view of its caretaker from outside."""
 
-from __future__ import annotations
-
 import subprocess
 import time
 from collections.abc import Iterator

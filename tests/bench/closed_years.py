@@ -1,7 +1,5 @@
 """What closed years cost: the CPU time of pages and the time of a restart, with ten times as many of them."""
 
-from __future__ import annotations
-
 import sqlite3
 import sys
 import time

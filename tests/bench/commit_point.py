@@ -4,8 +4,6 @@ The cost of the path from the door to the read models: in an earlier release, in
 Every run starts new processes on a copy of the same log and publishes the same signed events.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import sqlite3

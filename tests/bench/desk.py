@@ -1,7 +1,5 @@
 """A load test of the desk: users open it, then fill in, check, hand over and sign a form, against real processes."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import html

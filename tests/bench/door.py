@@ -1,7 +1,5 @@
 """Benchmarks of the door: event checks against raw signature verification, HTTP ingestion, outbox flushing and memory."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

@@ -1,7 +1,5 @@
 """The time from sealing an event to its delivery, and the memory that consumers hold when they stop reading."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """Benchmark results: the medians of several samples with their targets, as a table and as JSON."""
 
-from __future__ import annotations
-
 import json
 import os
 import platform

@@ -1,7 +1,5 @@
 """Measurements taken at several sizes of one log, and their growth rates."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 from dataclasses import dataclass, field

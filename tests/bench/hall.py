@@ -1,7 +1,5 @@
 """A full hall, beside the last release: a roll call opens, every unit's phone votes within seconds, and it closes."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import shutil

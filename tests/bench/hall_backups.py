@@ -1,7 +1,5 @@
 """The result of a full hall's roll call, with and without an extra backup that runs at that moment."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

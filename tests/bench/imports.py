@@ -1,7 +1,5 @@
 """The import of a province's units from one workbook, through a browser and ``thidua serve``, with one confirmation."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

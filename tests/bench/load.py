@@ -5,8 +5,6 @@ Nothing is simplified for speed. Every event has the seed year's data, is signed
 admitted, judged and recorded by the production code.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

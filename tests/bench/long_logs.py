@@ -1,7 +1,5 @@
 """Installations that differ only in their number of closed years, generated through the door and kept on disk."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Measurement functions, each of which times one operation on a prepared log."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 import time

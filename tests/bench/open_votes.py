@@ -1,7 +1,5 @@
 """The benchmark of judging an open vote, in the smallest and the largest cluster."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The CPU time and compressed size of every HTML page, in provinces of 10 and of 100 clusters."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import gzip

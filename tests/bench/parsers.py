@@ -1,7 +1,5 @@
 """The benchmark of parsing large and excessive tables: time, and the memory of the server plus its subprocess."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

@@ -5,8 +5,6 @@ An event is recorded only if it is correctly signed and valid, in its key's orde
 model is updated in the same transaction. Each transaction contains many events, and nothing is read back.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

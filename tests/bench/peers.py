@@ -4,8 +4,6 @@ A comparison of thidua's path from door to read models with third-party event st
 All stores sync to disk before acknowledging. The publishers' cost is excluded from every result.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import sqlite3
 import sys

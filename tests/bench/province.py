@@ -1,7 +1,5 @@
 """A province as test data: the school year of ``truong-hoc`` for any number of clusters of ten schools."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The extra backups of a province that records events steadily: their lag, their CPU time and their disk space."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import statistics

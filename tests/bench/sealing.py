@@ -1,7 +1,5 @@
 """Benchmarks of sealing entries into verified tiles under signed checkpoints, at three levels of entry checking."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path

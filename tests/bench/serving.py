@@ -1,7 +1,5 @@
 """What ``thidua serve`` costs with one small cluster, beside the last release: CPU to start, memory, and CPU when idle."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

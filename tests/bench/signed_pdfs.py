@@ -1,7 +1,5 @@
 """The time and the peak memory of a running door, with its parser subprocess, for large signed PDFs."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 from typing import Final

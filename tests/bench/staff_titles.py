@@ -1,7 +1,5 @@
 """The benchmark of reading and evaluating a staff workbook with ten years of history."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time

@@ -1,7 +1,5 @@
 """Start-up benchmarks: the cost of ``--help``, each process's CPU time until ready, and the duration of the demo."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Evidence files for a benchmark, put straight into the store of a data folder. The door announces them when it next starts."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import random

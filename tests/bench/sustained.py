@@ -1,7 +1,5 @@
 """The benchmark that finds the highest sustainable rate from door to read models, then runs at it for a given time."""
 
-from __future__ import annotations
-
 import json
 import math
 import sqlite3

@@ -1,7 +1,5 @@
 """The benchmark of importing a consolidated sheet: time and memory at ten times the usual size, as ratios."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 import tracemalloc

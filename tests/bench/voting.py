@@ -1,7 +1,5 @@
 """CPU benchmarks of secret ballots (proving, checking, tallying, whole archives), compared with belenios-tool."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The benchmark of reading the largest Excel form that is accepted."""
 
-from __future__ import annotations
-
 from tests.shared.excel.largest_form import read_largest
 lazy from tests.bench.figures import Report
 

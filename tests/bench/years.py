@@ -4,8 +4,6 @@ The benchmark of how disk use, memory, start-up, backups and page times grow ove
 Measurements are taken after each quarter of the log, when every year but the latest has been closed.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 import time

@@ -1,7 +1,5 @@
 """``make test-deploy``: checks that the Compose stack starts with one command, plays the seed year, and survives crashes."""
 
-from __future__ import annotations
-
 import argparse
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """A clone in which the manual's commands run as printed, for an operator who may use Docker but is not root."""
 
-from __future__ import annotations
-
 import grp
 import os
 from dataclasses import dataclass

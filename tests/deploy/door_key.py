@@ -1,7 +1,5 @@
 """The manual's changes of keys, passwords and stored data, followed by a backup, a restore and a new event."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from typing import Final

@@ -1,7 +1,5 @@
 """The expected results of the seed year, taken from the worked example."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 RANKING: Final = [

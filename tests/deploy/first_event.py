@@ -1,7 +1,5 @@
 """The manual's steps from nothing to a unit's first event in a production log, including discarding a misnamed log."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

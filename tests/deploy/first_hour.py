@@ -1,7 +1,5 @@
 """The commands of ``docs/start/first-hour.md`` show what the page says, and leave a real installation unchanged."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

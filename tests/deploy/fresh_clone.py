@@ -1,7 +1,5 @@
 """Plain ``docker compose up`` at the root of a fresh clone prints a link that initialises a real log."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

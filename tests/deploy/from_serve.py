@@ -1,7 +1,5 @@
 """The steps of docs/operate/recover.md that move a log from ``thidua serve`` into the Compose stack."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

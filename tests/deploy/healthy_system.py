@@ -1,7 +1,5 @@
 """The condition of a system that needs no attention."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from services.caretaker.health.assessment import (

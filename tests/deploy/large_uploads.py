@@ -1,7 +1,5 @@
 """Large and excessive uploads to a members-only stack: each gets a result or a clear error, and nothing runs out of memory."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor

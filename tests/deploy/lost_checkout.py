@@ -1,7 +1,5 @@
 """No ordinary command loses an installation that has the default data folder, and one command brings it back."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 from typing import Final

@@ -5,8 +5,6 @@ Each host is a Compose project on this engine. Its address is the gateway of a D
 The third host runs only Redis and Sentinel, because three complete stacks overload a small machine.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import re

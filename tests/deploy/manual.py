@@ -6,8 +6,6 @@ else that looks like a command is run as written, with the ports, names and fold
 substituted.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

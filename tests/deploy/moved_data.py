@@ -1,7 +1,5 @@
 """An upgrade moves nothing, and the move into the data folder can be killed, finished and undone."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from tests.deploy.checkout import Checkout

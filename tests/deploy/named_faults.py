@@ -1,7 +1,5 @@
 """Checks that ``thidua status`` reports each injected fault within 30 seconds and that the stack then recovers by itself."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """The manual's blocks for TLS, a new certificate and a new machine, on folders that Docker and sudo have given to root."""
 
-from __future__ import annotations
-
 import os
 import ssl
 from typing import Final

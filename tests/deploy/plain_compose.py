@@ -1,7 +1,5 @@
 """Plain Compose restarts a real installation with HTTPS or refuses."""
 
-from __future__ import annotations
-
 import os
 
 from tests.deploy.checkout import Checkout

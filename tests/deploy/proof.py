@@ -1,7 +1,5 @@
 """Checks of a running stack: hardened containers, the seed year's results, and no data lost in crashes."""
 
-from __future__ import annotations
-
 import socket
 import threading
 import time

@@ -1,7 +1,5 @@
 """The site's two proxies, the sandbox's forwarder and nginx as configured in ``deploy/``, in front of stub processes."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The manual's recoveries that bring a file from elsewhere, and the rollback from a backup, run as printed."""
 
-from __future__ import annotations
-
 import tarfile
 from datetime import date
 from typing import Final

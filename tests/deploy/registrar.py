@@ -1,7 +1,5 @@
 """Unit registrations by a stack's authority, used to check that the whole write path works."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from tests.deploy.proof import require

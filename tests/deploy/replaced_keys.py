@@ -1,7 +1,5 @@
 """The manual's replacement of every secret, and its way on after the loss of all keys, on a stack with a commit point."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

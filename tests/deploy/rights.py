@@ -1,7 +1,5 @@
 """A deployment's Redis access list, adapted for older Redis versions."""
 
-from __future__ import annotations
-
 
 def known_rights(line: str) -> list[str]:
     """Return an ACL line's arguments for ``ACL SETUSER``, without the optional permission that needs Redis 7.2."""

@@ -1,7 +1,5 @@
 """A second checkout cannot take over a stack, and an installation keeps its data when its folder is moved."""
 
-from __future__ import annotations
-
 import json
 
 from tests.deploy.checkout import COMPOSE, Checkout

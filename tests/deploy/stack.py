@@ -1,7 +1,5 @@
 """An isolated Compose stack for tests, with its own project name, ports, image and settings."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """The steps of a long check, each of which is timed, printed when it ends, and listed in a final table."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """A publisher's user in Redis: it adds to its own stream, reads its own receipts, and is refused all else."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import AsyncExitStack

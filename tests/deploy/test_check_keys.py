@@ -1,7 +1,5 @@
 """``deploy/check-keys`` tells an installation's own archive from another's, and does not mistake damage for either."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Client certificates as authorities issue them, through the real proxy to what the door makes of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

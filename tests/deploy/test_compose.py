@@ -1,7 +1,5 @@
 """What the compose file promises without an engine: every container is guarded, limited, watched and brought back."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from typing import Any

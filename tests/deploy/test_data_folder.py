@@ -1,7 +1,5 @@
 """``deploy/data-folder`` lets only the checkout that owns the data start it, with its settings and its image."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

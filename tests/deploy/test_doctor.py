@@ -1,7 +1,5 @@
 """The file for whoever helps from afar: what is in it, and what never is."""
 
-from __future__ import annotations
-
 import json
 import zipfile
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Whether people reach the door from outside, tried over a real connection."""
 
-from __future__ import annotations
-
 import ssl
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread

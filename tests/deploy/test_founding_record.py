@@ -1,7 +1,5 @@
 """What is kept of a founding is read whichever release wrote it, and a real log is never called as an example is."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What of the system's condition needs a person, and what is only work in progress or out of sight."""
 
-from __future__ import annotations
-
 import json
 import threading
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Provisioning for a commit point and three hosts, and the role in which each host's Redis and Sentinel start."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """A log is founded once: never over another, never again after it was lost, and only a sandbox in the past."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

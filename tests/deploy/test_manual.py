@@ -1,7 +1,5 @@
 """The operator's manual names no command that its test neither runs nor leaves out for a reason."""
 
-from __future__ import annotations
-
 import re
 import sys
 

@@ -1,7 +1,5 @@
 """Alarms and dashboard hold to what the processes really show, and the manual says what to do about each alarm."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """One site for people: every path is answered by the process that the table names, through each of its proxies."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The list of parked entries: what is left out and why, by exit code too."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Secrets are made once, for their one reader; each role can do in Redis what it must and no more."""
 
-from __future__ import annotations
-
 import json
 import stat
 from collections.abc import Iterator

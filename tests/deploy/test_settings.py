@@ -1,7 +1,5 @@
 """Every setting is known to the code, stands in the example and is explained; no secret is in the tree."""
 
-from __future__ import annotations
-
 import inspect
 import re
 import subprocess

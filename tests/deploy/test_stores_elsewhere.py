@@ -1,7 +1,5 @@
 """Redis and PostgreSQL that an operator runs elsewhere: named by a setting, over TLS, each user with its password."""
 
-from __future__ import annotations
-
 import gc
 import warnings
 from collections.abc import Callable

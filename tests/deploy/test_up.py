@@ -1,7 +1,5 @@
 """What ``deploy/up`` asks of Compose, by a stand-in for ``docker`` that writes down what it was told."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

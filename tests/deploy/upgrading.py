@@ -1,7 +1,5 @@
 """The manual's upgrade and rollback, run on a clone that goes from an earlier release to this one and back."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -1,7 +1,5 @@
 """A witness that signs with two keys, as during a key rotation; it runs in a container next to the archive."""
 
-from __future__ import annotations
-
 import sys
 from http import HTTPStatus
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The seed year over TLS while containers crash, followed by the commands of the operator's manual."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import Final
 

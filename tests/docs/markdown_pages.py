@@ -1,7 +1,5 @@
 """The text, code blocks and code spans of the repository's pages."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

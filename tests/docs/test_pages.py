@@ -1,7 +1,5 @@
 """What the pages of this repository say of it is true: links, paths, targets, commands and settings."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

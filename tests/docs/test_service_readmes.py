@@ -1,7 +1,5 @@
 """The services' READMEs and the architecture name the events and processes that the code has."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -5,8 +5,6 @@ A page may wrap and align an output as it likes, and shorten it with ``…``. On
 to run are masked: times, IDs, hashes and fingerprints.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from pathlib import Path

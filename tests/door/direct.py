@@ -1,7 +1,5 @@
 """Helpers for units that publish directly to Redis: granting access, adding events and reading receipts."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final
 

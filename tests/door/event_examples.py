@@ -1,7 +1,5 @@
 """The generator of the door's example events from the contracts' golden files, run by ``make golden``."""
 
-from __future__ import annotations
-
 import json
 
 from services.common.event_examples import EXAMPLES

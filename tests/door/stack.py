@@ -1,7 +1,5 @@
 """An in-process test stack: the door and deciding services on an embedded Valkey, plus publishers with keys."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """The real door, judges and archive on one Redis, run a step at a time, so that any error of theirs fails the test."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Whatever the door accepts, the archive verifies, and no service stops on it."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

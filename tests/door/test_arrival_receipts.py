@@ -1,7 +1,5 @@
 """The door signs the arrival time of pending events, and an outbox keeps every signature as evidence."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 

@@ -1,7 +1,5 @@
 """Every way in which an event can be wrong: its answer, and what the log keeps of it."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """A client certificate's subject, in the forms that proxies give it, of certificates as authorities issue them."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Only pages of the configured origins may call the door."""
 
-from __future__ import annotations
-
 import httpx
 import pytest
 from pydantic import SecretStr, ValidationError

@@ -1,7 +1,5 @@
 """Publishing straight into Redis: granted and revoked in the log, drained without a restart, harmless to others."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import AsyncIterator
 from pathlib import Path

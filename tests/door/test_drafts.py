@@ -1,7 +1,5 @@
 """Drafts between two people of a unit: handed over, seen, returned, signed; and nobody else's to see or to fill up."""
 
-from __future__ import annotations
-
 import uuid
 from typing import Any
 

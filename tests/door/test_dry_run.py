@@ -1,7 +1,5 @@
 """A dry run is answered as the event would be, by the same judge, and leaves nothing behind."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The door finds every event of the log by its hash, however old, and remembers only the latest itself."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from typing import Any

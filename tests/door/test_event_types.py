@@ -1,7 +1,5 @@
 """Who writes a program for the door finds every event type there, with its schema and an example that is right."""
 
-from __future__ import annotations
-
 import json
 
 import httpx

@@ -1,7 +1,5 @@
 """Two hundred rows of an Excel file through the real door: thirteen errors named and nothing recorded; mended, all recorded."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """An event gets the same response over HTTP and from a publisher's stream."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final
 

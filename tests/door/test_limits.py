@@ -1,7 +1,5 @@
 """What the door asks of clients beside the signature, and what it does when there is too much."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Whatever is done to an event's bytes, the border answers by name; nothing else is ever raised."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys

@@ -1,7 +1,5 @@
 """The door's OpenAPI document: valid, agreed, with examples that fit, and kept by the door under made-up requests."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

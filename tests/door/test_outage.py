@@ -1,7 +1,5 @@
 """While Redis is away or the log is closed nothing is acknowledged, and what was acknowledged is there afterwards."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What a publisher adds to its own stream enters like a request, and its garbage harms only itself."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

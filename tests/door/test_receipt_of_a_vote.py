@@ -1,7 +1,5 @@
 """The door's receipt of a vote in a secret ballot names its tracker; no other receipt has one."""
 
-from __future__ import annotations
-
 from services.door.openapi import RecordedReceipt
 from services.door.responses import build_receipt
 from tests.ballots.secret_ballots.phieu_kin import is_open

@@ -1,7 +1,5 @@
 """Receipts to take away: signed by the door, listed by publisher, and not sent twice to who has them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

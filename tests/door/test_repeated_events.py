@@ -1,7 +1,5 @@
 """An event file that is sent again from a fresh outbox is reported as already recorded."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 

@@ -1,7 +1,5 @@
 """What the door answers: batches, the same event again, waiting and asking later, receipts, chain heads."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import json

@@ -1,7 +1,5 @@
 """Clients that dribble or say nothing are let go, and nobody else waits for them; the door here is a real server."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """What the door makes of a publisher's trace: it goes on with a good one, and a bad one harms nobody."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import AsyncIterator
 from pathlib import Path

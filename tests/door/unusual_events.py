@@ -1,7 +1,5 @@
 """A seeded source of validly signed events that no sensible publisher would send, mixed into a real year."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 from functools import cache

@@ -7,8 +7,6 @@ checkpoint must agree with the final log, writing must resume within 30 s, and a
 must answer every receipt. The exit code is 1 if a check fails.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

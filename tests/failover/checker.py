@@ -1,7 +1,5 @@
 """The comparison of what publishers and auditors were given with the final log. Every function is pure."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ The faults. Each injects itself, checks that it took effect, waits for writing t
 A fault returns the time from which the pause in writing is measured. Faults of a host hit the primary's.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
 import time

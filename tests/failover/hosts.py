@@ -1,7 +1,5 @@
 """One host of the installation: Redis, Sentinel and the services, configured as ``deploy/`` configures them."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

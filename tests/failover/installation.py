@@ -1,7 +1,5 @@
 """A production log on three hosts, with its commit point on an S3 server outside them."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

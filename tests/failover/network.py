@@ -1,7 +1,5 @@
 """A private network of hosts, each a network namespace on one bridge."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Publishers that write continuously to all three judges, and keep every answer that they receive."""
 
-from __future__ import annotations
-
 import json
 import re
 import threading

@@ -1,7 +1,5 @@
 """The run of the suite: rounds of faults under continuous publishing, then the final checks and a restore."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Iterator, Sequence

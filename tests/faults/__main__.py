@@ -11,8 +11,6 @@ also killed if ``THIDUA_ENGINE_RESTART`` gives the command that restarts it; ``T
 overrides ``/var/run/docker.pid``. The engine is never killed while it runs unrelated containers.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -1,7 +1,5 @@
 """The fault cases: what is done to the processes and the store while the year is played."""
 
-from __future__ import annotations
-
 import base64
 import json
 import random

@@ -1,7 +1,5 @@
 """A summary of a year's log that does not depend on positions, and the comparison of two such summaries."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections import Counter, defaultdict

@@ -1,7 +1,5 @@
 """Fault injection for the Compose stack: small disks, clock jumps, network partitions and truncated Redis files."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

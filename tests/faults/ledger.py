@@ -1,7 +1,5 @@
 """A record of every receipt given to publishers, to be compared with the final log."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -6,8 +6,6 @@ the stores' disks are filled, clocks are moved and Redis's file is truncated. Th
 publishers' receipts must then match the fault-free year.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

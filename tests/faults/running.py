@@ -1,7 +1,5 @@
 """One run of the tape with faults injected at chosen moments, and the checks that follow it."""
 
-from __future__ import annotations
-
 import json
 import re
 import threading

@@ -1,7 +1,5 @@
 """The tape: a recording of the fault-free year's signed events, for resending under faults."""
 
-from __future__ import annotations
-
 import itertools
 import shutil
 import threading

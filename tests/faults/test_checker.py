@@ -1,7 +1,5 @@
 """The checker of the long form finds what it is there to find: a broken projector, a lost, doubled or moved entry, a cut file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 lazy import pytest

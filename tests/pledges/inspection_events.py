@@ -1,7 +1,5 @@
 """The events of one inspection, from its plan to a mended shortcoming."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Events of a year's movement: its launch and a good example."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

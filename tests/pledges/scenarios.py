@@ -1,7 +1,5 @@
 """Test scenarios for the 2020 pledge at each stage; other services' events are given, pledge events are validated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Inspections of the movement: planned by the chair, told by the team, mended by who was visited."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """What never and always holds of pledges, whoever sends what in whichever order."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date, timedelta
 from typing import Final, get_args

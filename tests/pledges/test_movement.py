@@ -1,7 +1,5 @@
 """Good examples: reported by a unit, followed by the chair, taken over by others."""
 
-from __future__ import annotations
-
 from services.pledges.domain import JUDGE, Cycle
 from tests.pledges.movement_events import DAY, HOMESTAY, LEARNED, NOTED
 from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year, withdrawal

@@ -1,7 +1,5 @@
 """Replacing a pledge, signing it late, and correcting or withdrawing the events of the pledges service."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

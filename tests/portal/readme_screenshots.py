@@ -4,8 +4,6 @@ Take the pictures of the guide, the tour and the README from the example year.
 Usage: ``python -m tests.portal.readme_screenshots``
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final, NamedTuple

@@ -4,8 +4,6 @@ Take screenshots of the portal's main screens, on a phone and on a laptop, from 
 Usage: ``python -m tests.portal.screenshots FOLDER [NAME ...]``; names select some of the screens.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from collections.abc import Callable, Collection

@@ -1,7 +1,5 @@
 """An unreliable network: a TCP proxy that delays, drops, resets and duplicates traffic, driven by a random seed."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import socket

@@ -1,7 +1,5 @@
 """A locally running log with everything a publisher needs: Redis, the door, the units service and the archive."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager

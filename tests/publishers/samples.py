@@ -1,7 +1,5 @@
 """The sample publishers in other languages, and a running log with a unit that has a key for each sample."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """A publisher process that queues all of its events on every start and sends until none is left."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The C# sample, step by step: its own texts and constants, followed here, make an event that is recorded."""
 
-from __future__ import annotations
-
 import json
 import re
 import uuid

@@ -1,7 +1,5 @@
 """The outbox on a bad line: whatever is killed, each event is recorded once, in the order it was queued."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import random

@@ -1,7 +1,5 @@
 """What the page on publishing tells a province to do, done line by line against a running log."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

@@ -1,7 +1,5 @@
 """Every sample of docs/integrate/other-languages.md, run by the command that stands there: its events are recorded, its receipt holds."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

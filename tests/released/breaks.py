@@ -1,7 +1,5 @@
 """Detection of backward-incompatible changes between two descriptions of the public API."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """``thidua verify`` as run by a simulated release with changed read models; the first argument selects the change."""
 
-from __future__ import annotations
-
 import sys
 from typing import Any
 

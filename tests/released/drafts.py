@@ -1,7 +1,5 @@
 """Signed requests to the door's drafts API."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from typing import Any

@@ -4,8 +4,6 @@ What each release has fixed for good: its judge version with that version's type
 ``make golden`` adds a release to ``frozen.json`` as soon as the version has no ``.dev``, and never changes an entry.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import tomllib

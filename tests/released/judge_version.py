@@ -4,8 +4,6 @@
 ``CHANGES`` is the source of the judge version, and the root's ``pyproject.toml`` that of the release's number.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

@@ -1,7 +1,5 @@
 """The addresses that a site's pages link to. This module imports no product code, so it can crawl any release."""
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from html import unescape

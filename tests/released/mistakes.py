@@ -1,7 +1,5 @@
 """Plays a scenario with mistakes mixed in, so that a recorded log also fixes what the judges refuse."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, override
 

@@ -1,7 +1,5 @@
 """Unpacks the data that an earlier release wrote."""
 
-from __future__ import annotations
-
 import json
 import tarfile
 from pathlib import Path

@@ -4,8 +4,6 @@ The public API of this checkout (commands, library, routes, settings, event type
 ``python -m tests.released.surface FOLDER`` writes one file per part; README.md in this folder explains when.
 """
 
-from __future__ import annotations
-
 import inspect
 import pkgutil
 import re
@@ -15,7 +13,7 @@ from importlib import import_module
 from importlib.metadata import entry_points
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any
+from typing import Any, get_args
 
 import typer
 from typer.main import get_command
@@ -117,8 +115,8 @@ def _maker(name: str) -> Any:
 
 
 def _settings_of(maker: Any) -> Any:
-    name = str(inspect.signature(maker).parameters["settings"].annotation).partition(" ")[0]
-    return maker.__globals__[name]
+    optional = inspect.signature(maker).parameters["settings"].annotation
+    return get_args(optional)[0]
 
 
 def _variables(kind: Any) -> Iterator[tuple[str, str]]:

@@ -1,7 +1,5 @@
 """Archives that an earlier release sealed verify with today's code."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Data that a release stored opens with the current code and gives the same results."""
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

@@ -1,7 +1,5 @@
 """A year's draft and a frozen staff workbook of a release open whole at today's desk, on that release's log."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

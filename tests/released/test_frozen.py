@@ -1,7 +1,5 @@
 """A released judge version and a release's read models never change, even before the release is recorded."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """A released judge version is frozen: it must give every recorded answer again, byte for byte."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Key files and personal-data vaults that a release wrote still open."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Until the rebuild after an upgrade has finished, pages are served from the old read models."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """An archive with the figures that a release published is verified by later ones, whatever became of their read models."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

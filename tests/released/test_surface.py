@@ -1,7 +1,5 @@
 """What the last release promised to programs still exists and requires no new arguments."""
 
-from __future__ import annotations
-
 import pytest
 
 import thidua

@@ -4,8 +4,6 @@ Writes the stored data of a release; run it with that release's code (see README
 Everything is played in a sandbox with made-up keys; no file holds a person's data or a path of the machine.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import shutil

@@ -1,7 +1,5 @@
 """Writes what the desk stores outside the log, with that log: a year's unsigned draft and a frozen staff workbook."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

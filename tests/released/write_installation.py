@@ -1,7 +1,5 @@
 """Records a members-only installation of ``thidua serve``, with its mail store, backups, keys and commit point."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

@@ -1,7 +1,5 @@
 """Test archives that accept entries without verifying their signatures."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 from typing import override

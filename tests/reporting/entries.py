@@ -1,7 +1,5 @@
 """A builder of log entries for read-model tests, in the log's real byte format."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import dataclass, field

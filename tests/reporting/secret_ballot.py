@@ -1,7 +1,5 @@
 """A log of the year 2020 that contains a counted secret ballot."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from functools import cache
 

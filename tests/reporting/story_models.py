@@ -1,7 +1,5 @@
 """The log of a story, and the contents of its read models."""
 
-from __future__ import annotations
-
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections import ALL
 from services.reporting.projector.fingerprint import fingerprints_of_snapshot

@@ -1,7 +1,5 @@
 """What a verification rebuilds has the fingerprints of what is served, whoever opened its events, parked ones too."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import Engine, update
 

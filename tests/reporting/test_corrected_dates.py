@@ -1,7 +1,5 @@
 """A correction that states another date leaves the old date in no read model of results."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from services.reporting.projections import ALL

@@ -1,7 +1,5 @@
 """Read models after the events of a cycle are corrected or withdrawn."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """A fault of the database that passes is tried again, whatever class the driver gives it; one that stays stops the projector."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

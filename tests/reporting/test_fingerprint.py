@@ -1,7 +1,5 @@
 """A row's digest is that of its one JSON text, however it was written."""
 
-from __future__ import annotations
-
 import json
 
 from hypothesis import example, given

@@ -1,7 +1,5 @@
 """Following: each entry once, in order, whoever brings it; what cannot be projected is parked."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Names are listed in Vietnamese order, with numbers compared by value."""
 
-from __future__ import annotations
-
 import unicodedata
 
 from services.reporting.engine.name_order import name_key, sorted_by_name

@@ -1,7 +1,5 @@
 """The definition of done, due and overdue, and the stages that follow from it."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

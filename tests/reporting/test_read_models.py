@@ -1,7 +1,5 @@
 """The read models of the year 2020, as pages and the API ask for them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, date, datetime
 from decimal import Decimal

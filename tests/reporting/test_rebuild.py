@@ -1,7 +1,5 @@
 """Rebuilding beside the live read models: equal, never seen half-done, and one step back."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
 

@@ -1,7 +1,5 @@
 """Read models after remedies for registry and pledge events, and under the rules of a single cycle."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

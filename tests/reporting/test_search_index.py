@@ -1,7 +1,5 @@
 """Search finds whole words, phrases first, with or without diacritics, alike on SQLite and PostgreSQL."""
 
-from __future__ import annotations
-
 import unicodedata
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Whatever people type, every database stores it as it is, and a document as its one JSON text."""
 
-from __future__ import annotations
-
 from sqlalchemy import Engine, MetaData, Table
 
 from services.reporting.engine.columns import (

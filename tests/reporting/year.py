@@ -1,7 +1,5 @@
 """A sample log for read-model tests: the year 2020 of the seven border provinces."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """Voting on a question until it is decided, by roll call or paper ballot, while random events disturb the units."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

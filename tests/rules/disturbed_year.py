@@ -1,7 +1,5 @@
 """A simulated cluster that completes its year while units randomly merge, leave, are suspended or are absent."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from datetime import date, datetime, timedelta

@@ -8,8 +8,6 @@ survivor. A year that tests cache counts for the first test that builds it.
 Give a survivor a test. If it cannot change what the judge does, give the reason in ``harmless_mutants.toml``.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -11,8 +11,6 @@ A *mutant* replaces one expression of a function:
 The modules are changed as they are imported, never on disk.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import Counter, defaultdict
 from copy import deepcopy

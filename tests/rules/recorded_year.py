@@ -1,7 +1,5 @@
 """The 2020 example year as one person enters it from paper in September 2021, with the authority's key alone."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from datetime import timedelta

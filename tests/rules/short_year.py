@@ -1,7 +1,5 @@
 """A minimal year of five units, which are identified by number and given codes only when the year is played."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta

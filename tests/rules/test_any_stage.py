@@ -1,7 +1,5 @@
 """Units merge, leave, are suspended or stay away at any stage: somebody can always go on, and what was decided stands."""
 
-from __future__ import annotations
-
 import os
 import random
 from collections import Counter

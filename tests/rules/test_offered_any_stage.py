@@ -1,7 +1,5 @@
 """Units merge, leave, are suspended or stay away at any stage: whoever may go on is offered it."""
 
-from __future__ import annotations
-
 import random
 from typing import Final, override
 

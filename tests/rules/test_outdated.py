@@ -1,7 +1,5 @@
 """A published result is current or visibly outdated, on pages, in JSON and in documents."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from functools import cache

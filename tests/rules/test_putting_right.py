@@ -1,7 +1,5 @@
 """From judge version 4, stated dates keep the order of the steps, who is ranked follows from the facts, and every record can be put right."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """A whole year that is entered from paper a year later has the same results, and its log verifies."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

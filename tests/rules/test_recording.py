@@ -1,7 +1,5 @@
 """Recording on a unit's behalf: the grant, its limits, the unit's safeguards and stated dates, in all three judges."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

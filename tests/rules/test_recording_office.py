@@ -1,7 +1,5 @@
 """The office that keeps the records with the authority's key, and the files that records about it need."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.rules.recording import MINISTRY, NOW, REASON, REPORT, SCAN, granted_year, record, send

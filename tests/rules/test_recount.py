@@ -1,7 +1,5 @@
 """A vote, proposal or award is marked as outdated exactly when the facts now give another."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from functools import cache

@@ -1,7 +1,5 @@
 """What no rule may rest on: the codes of units, the order in which they are listed, and whose event comes first."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Iterator

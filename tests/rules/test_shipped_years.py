@@ -1,7 +1,5 @@
 """The year of every kind of cluster that is shipped, played by its name as people do; `make test-system` plays one of them."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Every change that a judge version announces, shown by what it and the version before it answer."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The stages of a year from the rulebook to its closing, each carried out by whichever units remain."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 from decimal import Decimal

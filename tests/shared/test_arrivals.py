@@ -1,7 +1,5 @@
 """Arrivals never go back, but once for each service after a clock that was far ahead was put right."""
 
-from __future__ import annotations
-
 from thidua.deciding.arrivals import Arrivals
 
 DAY = 86_400_000

@@ -1,7 +1,5 @@
 """Moments on the wire and days in Vietnam."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """The ``thidua`` command lists subcommands without importing them, and prints its versions."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The conventions of CONTRIBUTING.md that no linter checks."""
 
-from __future__ import annotations
-
 import ast
 import re
 import subprocess

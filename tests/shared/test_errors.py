@@ -1,7 +1,5 @@
 """Errors say what was expected and what the operator can do."""
 
-from __future__ import annotations
-
 from typing import override
 
 import pytest

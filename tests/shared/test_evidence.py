@@ -1,7 +1,5 @@
 """What a key says of a file is good for that purpose alone; whatever else is sent is one named error."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """What a refusal states in English or in words of the wire is read in Vietnamese, and nobody's own text is translated."""
 
-from __future__ import annotations
-
 import json
 import re
 import unicodedata

@@ -1,7 +1,5 @@
 """``thidua.deciding.frozen.replace`` against the one of the standard library."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from dataclasses import replace as slow
 

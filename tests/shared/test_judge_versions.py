@@ -1,7 +1,5 @@
 """Which judge version decides: the one in force, and after a release that knew only one, never an earlier one again."""
 
-from __future__ import annotations
-
 import pytest
 
 from thidua.deciding.judge_versions import (

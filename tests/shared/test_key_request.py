@@ -1,7 +1,5 @@
 """The line that asks for a key: it survives a message, holds for one log, and changes its check code with whatever is exchanged."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The recipe “A new event type”, step by step: whatever a contract lacks is named here, with the file to mend."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

@@ -1,7 +1,5 @@
 """A text in the wrong format is explained in words, for every format that a contract requires."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Commitments bind and hide; a disclosure reads as it was signed, or is refused by one named error."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from datetime import date

@@ -1,7 +1,5 @@
 """A signed receipt says what stands in the log, and no other bytes, key or log pass for it."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

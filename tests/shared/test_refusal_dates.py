@@ -1,7 +1,5 @@
 """Days and moments in refusals read as in an office's documents; what is none stays as it was given."""
 
-from __future__ import annotations
-
 import pytest
 
 from thidua.contracts.base import Deadline

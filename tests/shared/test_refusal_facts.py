@@ -1,7 +1,5 @@
 """What a judge says of a refusal is what the refusal's text needs: no reader sees a dash."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

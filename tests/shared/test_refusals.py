@@ -1,7 +1,5 @@
 """Every refusal can be said in two languages, with whatever facts are at hand."""
 
-from __future__ import annotations
-
 import json
 import re
 import string

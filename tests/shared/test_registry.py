@@ -1,7 +1,5 @@
 """Who stands where: units and members day by day, officers, roles, and the authority of the log."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime, timedelta
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Signed events: what is accepted, what is refused, and that refusing is all that ever happens."""
 
-from __future__ import annotations
-
 import base64
 import json
 import string

@@ -1,7 +1,5 @@
 """Payloads have one reading or none."""
 
-from __future__ import annotations
-
 import json
 import time
 

@@ -1,7 +1,5 @@
 """Our texts in the terms of each kind of cluster."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

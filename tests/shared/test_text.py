@@ -1,7 +1,5 @@
 """Vietnamese text as people write, sort and look it up."""
 
-from __future__ import annotations
-
 import json
 import random
 import unicodedata

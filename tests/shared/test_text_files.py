@@ -1,7 +1,5 @@
 """Text files of Notepad, PowerShell and code pages: read as what they say, or named; never garbled."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

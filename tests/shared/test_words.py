@@ -1,7 +1,5 @@
 """What a code is called: alone and inside a sentence, in Vietnamese and in English."""
 
-from __future__ import annotations
-
 from thidua.words.codes import WORDS
 
 

@@ -1,7 +1,5 @@
 """A disk that cannot read some paths. Permissions would not do, because the tests may run as root."""
 
-from __future__ import annotations
-
 import errno
 import io
 import os

@@ -1,7 +1,5 @@
 """Fixtures that provide empty buckets on an in-process imitation of S3."""
 
-from __future__ import annotations
-
 import secrets
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Test certificates issued by a test CA; all share one key."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The commands of the product, with their options."""
 
-from __future__ import annotations
-
 from functools import cache
 from importlib import import_module
 from importlib.metadata import entry_points

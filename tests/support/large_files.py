@@ -1,7 +1,5 @@
 """Uploads of the usual size, of ten times that size, and beyond the parsers' limits, each with its name."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Iterator

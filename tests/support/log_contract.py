@@ -4,8 +4,6 @@ The contract test suite for event log implementations. Subclass it and provide `
 ``dump`` returns everything that the log stores, so that tests can assert that nothing was written.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Small HTTP servers for tests, bound only to the loopback address."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager

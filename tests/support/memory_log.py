@@ -1,7 +1,5 @@
 """An in-memory event log that behaves like the Redis one but is not persistent."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field

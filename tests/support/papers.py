@@ -1,7 +1,5 @@
 """``make papers``: writes the Word and Excel documents of the seed year and of a secret-ballot year for manual review."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory

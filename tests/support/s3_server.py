@@ -1,7 +1,5 @@
 """A real S3 server for tests: the SeaweedFS that ``make servers`` installs."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import signal

@@ -1,7 +1,5 @@
 """Emptying the tests' Redis without destroying anything that the tests did not write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final

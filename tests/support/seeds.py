@@ -1,7 +1,5 @@
 """The source of the tests' random examples: the same on every run, unless ``THIDUA_SEED`` asks for a search."""
 
-from __future__ import annotations
-
 import os
 from typing import Final
 

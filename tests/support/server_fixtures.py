@@ -4,8 +4,6 @@ A pytest plugin that provides Redis and PostgreSQL fixtures and reports which se
 Enable it in the top-level ``conftest.py``: ``pytest_plugins = ["tests.support.server_fixtures"]``.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from typing import Final

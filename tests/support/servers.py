@@ -11,8 +11,6 @@ The reaper of testcontainers removes the containers of a killed run. Where its i
 ``TESTCONTAINERS_RYUK_DISABLED=true``.
 """
 
-from __future__ import annotations
-
 import os
 import pwd
 import shutil

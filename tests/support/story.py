@@ -1,7 +1,5 @@
 """Given-when-then tests for a service's decision logic (its judge), without a log or a broker."""
 
-from __future__ import annotations
-
 import hashlib
 from base64 import urlsafe_b64encode
 from collections.abc import Callable

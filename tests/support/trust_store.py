@@ -1,7 +1,5 @@
 """A faster way for the tests' HTTP clients to use the machine's certificate authorities."""
 
-from __future__ import annotations
-
 import os
 import ssl
 from pathlib import Path

@@ -5,8 +5,6 @@ The timeout only ends a test that would otherwise hang. It is far longer than a 
 load does not make tests fail.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable

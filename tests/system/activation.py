@@ -1,7 +1,5 @@
 """The seed year, with a newer judge version activated at any of its lines."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from services.tools.demo.format import Line, Scenario, read_scenario

@@ -1,7 +1,5 @@
 """A minimal OTLP/HTTP trace collector on the loopback address, which keeps every span."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

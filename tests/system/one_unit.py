@@ -1,7 +1,5 @@
 """A running production log with a door, the units service and one unit, for testing client programs and commands."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

@@ -1,7 +1,5 @@
 """A search for leaked secrets in everything that a system has stored, in every common encoding."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import re

@@ -1,7 +1,5 @@
 """The AsyncAPI document says what the processes do, and its examples are real."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

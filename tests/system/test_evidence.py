@@ -1,7 +1,5 @@
 """A file of evidence comes through: the door killed while it arrives, and before the log has heard of it."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A process that is told to stop has left eight seconds later, whatever it waits for."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

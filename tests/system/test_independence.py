@@ -1,7 +1,5 @@
 """With any one deciding service stopped the others record over HTTP, and it catches up when it is back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

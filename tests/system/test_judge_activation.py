@@ -1,7 +1,5 @@
 """A running log moves to a newer judge version at any moment: it verifies, and nothing becomes due twice or never."""
 
-from __future__ import annotations
-
 import os
 import random
 from collections import Counter

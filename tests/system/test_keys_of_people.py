@@ -1,7 +1,5 @@
 """From the root key to a clerk's: every key of a year's people enters a founded log by its line, and each says what it may."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What the processes show to Prometheus and to the operator's screen, all of them at work on one real log."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

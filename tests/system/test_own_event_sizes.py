@@ -4,8 +4,6 @@ No event that a service says itself is too large for an entry, at all limits of 
 Such an event cannot be left out, so one that does not fit would stop its service for every cluster.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """What one service records obliges or binds the others: the three pure judges over one story, without any server."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 from decimal import Decimal

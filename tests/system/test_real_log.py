@@ -1,7 +1,5 @@
 """A log that is no sandbox: arrivals are the server's, and time alone closes a ballot."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Reporting in its three parts, each an OS process: one writer of the archive, and each goes on without the others."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from pathlib import Path

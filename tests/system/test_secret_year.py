@@ -1,7 +1,5 @@
 """The seed year, members-only and with every ballot in secret: the same outcome, an archive that proves it, and no secret anywhere."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

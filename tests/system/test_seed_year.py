@@ -1,7 +1,5 @@
 """The 2020 cycle of the seven border provinces, judged in this process; `test_life_after_loss` has it on real services."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

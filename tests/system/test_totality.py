@@ -1,7 +1,5 @@
 """A judge answers everything, in every state a year can be in; what it records always evolves."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """One trace from the door to the read models and the archive, with every process one of its own; and what it never says."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The three services' pure judges over one shared log, where each applies and reacts to what the others record."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from copy import copy
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Hypothesis strategies that generate schema-valid event data from an event type's JSON schema."""
 
-from __future__ import annotations
-
 import json
 import re
 from functools import cache

@@ -1,7 +1,5 @@
 """A cluster with a reporting period of its own."""
 
-from __future__ import annotations
-
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept

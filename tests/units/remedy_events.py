@@ -1,7 +1,5 @@
 """Events for the tests that correct or withdraw a cycle's scores."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from tests.units import year_2020 as year

@@ -1,7 +1,5 @@
 """Test scenarios for the year 2020 at each stage of scoring; the judge must record every step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import date
 from decimal import Decimal

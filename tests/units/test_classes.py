@@ -1,7 +1,5 @@
 """The classes of a year: adopted before there are scores, reached by points, or given by decision with a reason."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Final
 

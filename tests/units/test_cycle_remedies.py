@@ -1,7 +1,5 @@
 """Corrections and withdrawals of a cycle's events, and the reopening of scoring and of the year."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Reports of a cluster's own periods are data of its organisation: which there are, and until when they are owed."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

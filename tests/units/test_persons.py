@@ -1,7 +1,5 @@
 """Personal data erased: said of a commitment that stands, once, by who made it or by the authority."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

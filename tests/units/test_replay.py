@@ -1,7 +1,5 @@
 """The units judge depends only on the state: deciding a year again gives the same result."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import get_args
 

@@ -1,7 +1,5 @@
 """Signed papers come back: to the event they were made from, by whoever published it, each file once."""
 
-from __future__ import annotations
-
 from services.units.domain.evidence import MAX_DOCUMENT_OFFERS
 from tests.support.story import local
 from tests.units import scenarios

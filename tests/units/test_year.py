@@ -1,7 +1,5 @@
 """The year's frame: opening and closing, registrations and their deadline, exceptions, suspensions."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

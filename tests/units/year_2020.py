@@ -5,8 +5,6 @@ Group sums, totals and ranks match the worked example; the points for individual
 produce them.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from typing import Final

@@ -5,8 +5,6 @@ A unit proposes a commendation and the authority decides it directly. Commendati
 yearly title (Nghị định 152/2025/NĐ-CP Điều 4). From judge version 3, they count towards their title's quota.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date

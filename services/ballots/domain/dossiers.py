@@ -1,7 +1,5 @@
 """A proposed unit's award dossier (*hồ sơ*), from submission to appraisal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date

@@ -1,7 +1,5 @@
 """The context in which an event is validated, and checks that many rules share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date, datetime

@@ -4,8 +4,6 @@ The judge of the ballots service: the checks common to all events, after which t
 It also produces the events that the service derives itself, such as the closing of an expired ballot.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date, datetime
 from typing import Final, cast

@@ -1,7 +1,5 @@
 """The actions with which the authority names and recognises a year's officers, or ends their terms."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from services.ballots.domain.conference.standing import seats_of

@@ -5,8 +5,6 @@ Officers belong to the state that all services share, so :mod:`thidua.deciding.e
 these events.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """The ballots service's topics, and the state of a cycle that they make up."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any, Final, get_args
 

@@ -1,7 +1,5 @@
 """The rule that taking the name of another unit or title of the year is never a typing error."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime
 

@@ -1,7 +1,5 @@
 """The type of a topic of the ballots service."""
 
-from __future__ import annotations
-
 from typing import TypeAlias
 
 from thidua_server.rules import topic

@@ -1,7 +1,5 @@
 """The confirmation of a typing error: the year's outcomes must be those that it had when the error was stated."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime

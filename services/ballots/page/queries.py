@@ -1,7 +1,5 @@
 """Queries that look up secret ballots and votes in the service's state for the voting page."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime

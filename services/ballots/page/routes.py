@@ -1,7 +1,5 @@
 """The routes of the voting page, which read the state of the ballots service."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Annotated, Any
 

@@ -1,7 +1,5 @@
 """The public data of a secret ballot and its votes, in the JSON structure that the voting page validates strictly."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime

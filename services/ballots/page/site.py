@@ -1,7 +1,5 @@
 """HTTP routes of the voting page: static files, public ballot and vote data, and QR codes. No route accepts a vote."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64encode

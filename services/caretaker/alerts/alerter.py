@@ -1,7 +1,5 @@
 """The delivery of due alerts to each recipient, with retries and a state that survives restarts."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Iterable, Sequence

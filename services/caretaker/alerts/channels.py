@@ -1,7 +1,5 @@
 """The delivery of alerts by e-mail and webhook, and of the heartbeat. None of it needs Redis or the database."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Awaitable, Callable

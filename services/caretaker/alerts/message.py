@@ -1,7 +1,5 @@
 """The wording of an alert, as a mail and as the body of a webhook."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass

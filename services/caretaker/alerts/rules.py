@@ -1,7 +1,5 @@
 """The decision of which alert each recipient gets, and when. Nothing here performs I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta

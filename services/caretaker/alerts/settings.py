@@ -1,7 +1,5 @@
 """The settings of alerts: who receives them, and which processes are watched."""
 
-from __future__ import annotations
-
 import socket
 from pathlib import Path
 from typing import Annotated

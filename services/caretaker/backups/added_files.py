@@ -1,7 +1,5 @@
 """The files that a NAS or an operating system adds to a folder. They belong to no backup, and are never restored."""
 
-from __future__ import annotations
-
 from fnmatch import fnmatchcase
 from pathlib import Path, PurePath
 from typing import Final

@@ -1,7 +1,5 @@
 """Atomic creation of a folder: written under a temporary name and renamed once it is completely on disk."""
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import hashlib

@@ -7,8 +7,6 @@ first: every backup that is listed is complete. Each series has a single writer.
 summary as the object ``backups/extra/NAME``, which is created before its manifest and deleted after it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import time

@@ -1,7 +1,5 @@
 """The quick search for files that have changed in a backup since it was verified."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from services.caretaker.backups.evidence_copy import CONTENTS

@@ -5,8 +5,6 @@ It checks the file hashes, the archive's checkpoint, each entry's signature, and
 refuse an event.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable
 from dataclasses import dataclass
 from itertools import islice

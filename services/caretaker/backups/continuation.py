@@ -1,7 +1,5 @@
 """The check of a backup that continues a replayed one. Its cost follows the new entries, and it judges no event."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Mapping
 from itertools import chain
 from pathlib import Path

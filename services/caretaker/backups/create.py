@@ -14,8 +14,6 @@ Read models are not copied: they can be rebuilt from the log on any database, an
 the result.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Iterable, Iterator

@@ -5,8 +5,6 @@ The operator's confirmation of a mount is stored in the log's home folder, and a
 mount leaves an empty local folder in its place, which only the absence of that copy gives away.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

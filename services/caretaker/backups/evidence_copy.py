@@ -1,7 +1,5 @@
 """Copying of the evidence store into a backup while files are being uploaded and deleted."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, nullcontext

@@ -1,7 +1,5 @@
 """The end of the log in a backup, and the test of whether another copy of the log continues from there."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Self

@@ -1,7 +1,5 @@
 """The manifest of a backup, and the check that a folder contains exactly the listed files, by size and SHA-256."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import stat

@@ -5,8 +5,6 @@ One file describes the latest backup that is not an extra one. Each extra backup
 also the only sign of its kind: release 0.11.0 refuses any addition to a manifest or a name.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from pathlib import Path
 from typing import Final

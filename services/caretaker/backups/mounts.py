@@ -1,7 +1,5 @@
 """The mount that holds a folder, as Linux lists it."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reconstruction, by replaying the log, of the derived state that Redis stores alongside the entries."""
 
-from __future__ import annotations
-
 import sqlite3
 import weakref
 from collections.abc import Iterator

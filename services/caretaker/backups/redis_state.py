@@ -1,7 +1,5 @@
 """An atomic snapshot of the Redis data that the archive does not contain."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Annotated, Any, Final
 

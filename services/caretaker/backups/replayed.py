@@ -1,7 +1,5 @@
 """What the last replay of a backup has established, so that later backups need to check only what follows."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable
 from pathlib import Path

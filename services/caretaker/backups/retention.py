@@ -1,7 +1,5 @@
 """The names of scheduled backups, and the rule that selects which of them to delete."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Container, Iterable, Mapping
 from dataclasses import dataclass, field

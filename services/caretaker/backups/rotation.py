@@ -1,7 +1,5 @@
 """Deletion of the expired backups, by one rule for the folder and the bucket."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The settings that say where a running system keeps what a backup copies."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pydantic import SecretStr

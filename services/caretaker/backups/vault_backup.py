@@ -1,7 +1,5 @@
 """The separate backup of the vault."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The replay that proves that an archive can be restored, and what a restore needs from it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path

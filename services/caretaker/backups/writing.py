@@ -1,7 +1,5 @@
 """Backing up the running system that the settings describe."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path

@@ -6,8 +6,6 @@ problem. Lag is assessed from two snapshots: a process that read further in the 
 and one that did not is stuck.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final, Literal

@@ -1,7 +1,5 @@
 """How the site and the status tell that a Compose stack waits for its set-up form."""
 
-from __future__ import annotations
-
 from typing import Final
 
 import httpx

@@ -1,7 +1,5 @@
 """The marker file that records the latest backup and how it was verified. ``thidua status`` reads it."""
 
-from __future__ import annotations
-
 import hashlib
 from functools import lru_cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The state of the scheduled backups, as the caretaker reports it to ``thidua status``."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Damaged files: how a start describes them, and the warnings that they leave in the status."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

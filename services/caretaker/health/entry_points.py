@@ -1,7 +1,5 @@
 """Checks that the door is reachable through the public site and, if TLS is enabled, the TLS proxy."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Mapping
 from http import HTTPStatus

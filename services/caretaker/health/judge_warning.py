@@ -1,7 +1,5 @@
 """The warning that a log is judged by an older version than this release supports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from services.common.installation.suggestions import operator_command

@@ -1,7 +1,5 @@
 """The recent changes to the authorities' keys, which the status lists and the caretaker announces."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The status's warnings about the keys of the server and of the authorities."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from services.common.installation.retired_secrets import TASK

@@ -1,7 +1,5 @@
 """Asking the processes about their health, for the status and the alerts."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

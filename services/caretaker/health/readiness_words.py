@@ -1,7 +1,5 @@
 """Vietnamese for the reasons that processes give at ``/health/ready``, which stay in English there because programs read them."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

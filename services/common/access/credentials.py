@@ -1,7 +1,5 @@
 """The credentials that an HTTP request carries: in headers if it comes from a program, or in cookies from a browser."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextvars import ContextVar
 from typing import Final, NamedTuple

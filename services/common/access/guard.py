@@ -1,7 +1,5 @@
 """The ASGI middleware that checks each request against the access rules, where only members may read the site."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ The access mode that is stored with a log's keys.
 Settings, backups and copies of the keys can close a log to outsiders, but only an explicit command opens it.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Final, Literal, NamedTuple, TypeAlias

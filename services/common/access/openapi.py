@@ -1,7 +1,5 @@
 """The declaration of the access header in the OpenAPI documents, derived from the access policy."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from services.common.access.policy import AccessLevel, required_level

@@ -1,7 +1,5 @@
 """The table of who may request what in a members-only installation. A request that no rule covers needs a member's credentials."""
 
-from __future__ import annotations
-
 import re
 from enum import Enum
 from functools import cache

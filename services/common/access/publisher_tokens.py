@@ -1,7 +1,5 @@
 """The bearer tokens that an operator can require of a publisher in addition to its signature."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from hmac import compare_digest

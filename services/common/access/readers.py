@@ -1,7 +1,5 @@
 """Identification of a reader from a session or a read token. These are pure functions of the registries and the time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime

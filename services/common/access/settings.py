@@ -1,7 +1,5 @@
 """The settings of every process that serves requests from outside."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

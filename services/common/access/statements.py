@@ -1,7 +1,5 @@
 """The checks of a signed statement that authorises a request. These are pure functions of the key and the time."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The files of the door's key in a log's key folder: the current key, the one that will replace it, and a list of former ones."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass
 from pathlib import Path

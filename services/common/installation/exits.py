@@ -1,7 +1,5 @@
 """The message and the exit code with which an operator's command or a backup task fails."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -4,8 +4,6 @@ The genesis record ``founded.json``, which describes how a log was initialised a
 Records written by any earlier release can be read.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

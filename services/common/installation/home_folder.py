@@ -1,7 +1,5 @@
 """The files in a log's home folder."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Hashes of a log's private key files and other secrets, with which a process that cannot read them notices that they changed."""
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import os

@@ -5,8 +5,6 @@ Redis's generated access lists and the subscribers know only the default partiti
 another. Services that were given another by hand keep working, and the tools that read their log follow them.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from pydantic_settings import BaseSettings

@@ -1,7 +1,5 @@
 """Passwords, and the files that only their owner can read."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import secrets

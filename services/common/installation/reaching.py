@@ -5,8 +5,6 @@ A call into an NFS mount whose server is silent never returns, and cannot be int
 thread that may be left behind. Each folder has at most one such thread.
 """
 
-from __future__ import annotations
-
 import os
 import threading
 import time

@@ -1,7 +1,5 @@
 """The file by which ``thidua recover`` tells a start and the status that it has not finished."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final, Self
 

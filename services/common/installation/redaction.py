@@ -1,7 +1,5 @@
 """Finding and hiding the secrets in settings and messages."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

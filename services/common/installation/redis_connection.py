@@ -1,7 +1,5 @@
 """Redis connections for operator commands, with the URL read from a file."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The secrets that existed when the checkpoint key was replaced, and so must be replaced too."""
 
-from __future__ import annotations
-
 import hashlib
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Private temporary folders. What a killed command leaves of one is removed when the next is made."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

@@ -5,8 +5,6 @@ Compose cannot mount a file that does not exist yet, but it can mount a folder t
 files are hard links, so an edit of a secret reaches the containers without copying it again.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

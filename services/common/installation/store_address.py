@@ -1,7 +1,5 @@
 """The addresses of Redis and PostgreSQL: the deployment's own containers, or external servers set by the operator."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """The commands that ``thidua status`` and the alerts suggest, written for the installation that they describe."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import sys

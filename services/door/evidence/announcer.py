@@ -10,8 +10,6 @@ and only then decides what to publish. If another door publishes first, the even
 key's last one, so the judge drops it without a log entry and the decision is taken again.
 """
 
-from __future__ import annotations
-
 import asyncio
 import fcntl
 import json

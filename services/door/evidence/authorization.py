@@ -1,7 +1,5 @@
 """Authorization of evidence uploads and downloads, based on the key's owner and the cluster membership in the log."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from services.door.admission import NotAdmittedError

@@ -1,7 +1,5 @@
 """Evidence storage in an S3-compatible bucket, which the doors of several hosts may share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """An index of the uploaded files that events in the log refer to. Any other file is private to its uploader."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Detection of an uploaded file's type, with a ZIP archive opened only in a limited process."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import BinaryIO, Final
 

@@ -1,7 +1,5 @@
 """Lookup of stored files that takes into account what the doors of other hosts have stored and deleted."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Final
 

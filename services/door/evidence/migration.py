@@ -1,7 +1,5 @@
 """The move of evidence files from the local folder to a bucket, after one has been configured."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

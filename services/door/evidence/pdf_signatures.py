@@ -1,7 +1,5 @@
 """Validation of the digital signatures in one PDF. Only the parser subprocess imports this module."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import contextmanager

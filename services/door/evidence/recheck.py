@@ -4,8 +4,6 @@ Files through which an operator asks the door to recheck the signatures in all s
 Both files are in the evidence folder, so the request needs no key and survives a restart of the door.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Certificate revocation lists (RFC 5280, section 5) that the operator keeps in the file of trusted roots."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 from typing import Final

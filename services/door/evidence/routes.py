@@ -1,7 +1,5 @@
 """HTTP routes for evidence files, including the tus resumable upload protocol under ``/v1/evidence/uploads``."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Malware scanning with an operator's command or a clamd server over TCP. Only files reported clean are stored."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import socket

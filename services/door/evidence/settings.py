@@ -1,7 +1,5 @@
 """The door's settings for evidence files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Final
 

@@ -1,7 +1,5 @@
 """Offline validation of the digital signatures in stored PDFs: whether each is intact and who signed it."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from datetime import datetime
 from pathlib import Path

@@ -6,8 +6,6 @@ that has passed the hash and type checks and awaits scanning, and ``<id>.test`` 
 ``<id>.refused`` records why an upload was rejected.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

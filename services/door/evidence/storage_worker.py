@@ -1,7 +1,5 @@
 """The background worker that scans uploaded files for malware, moves them to permanent storage and tracks quotas."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -6,8 +6,6 @@ file in which cycle, so the store alone is enough to determine which files still
 log.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import hashlib

@@ -1,7 +1,5 @@
 """Headers of the tus 1.0 resumable upload protocol, with its creation, checksum, termination and expiration extensions."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

@@ -1,7 +1,5 @@
 """The operations on resumable uploads: start, append, complete, cancel and report status."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """What every topic of the pledges service reads, and the checks that they share."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cached_property

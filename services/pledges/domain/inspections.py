@@ -1,7 +1,5 @@
 """Inspections of a movement: their plans, findings and corrective actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The judge of the pledges service: the checks common to all events, after which their topic decides."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from typing import Final, cast

@@ -1,7 +1,5 @@
 """An emulation movement: its approval, its launch and its good examples."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """The pledges service's topics, and the state of a cycle that they make up."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Final, get_args
 

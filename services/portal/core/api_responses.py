@@ -1,7 +1,5 @@
 """The API's response models, as published in its OpenAPI document."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from pydantic import BaseModel, Field

@@ -4,8 +4,6 @@ Access to fields that are named by a string, which mypy cannot check.
 Unlike ``getattr`` with a default, ``dict.get`` and ``model_copy``, these functions raise an error for a wrong name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Access to the current read models, and to cached earlier versions for requests that ask for a past log position."""
 
-from __future__ import annotations
-
 import threading
 from collections import OrderedDict
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The way in which a page follows the log: it long-polls a part that is rendered o
 A feature adds a route under ``LIVE`` to its ``live_parts``, and ``following.js`` is the browser's side.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """The one task of a web process that notices new log entries, for the feed and for the pages that follow the log."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from typing import Final

@@ -1,7 +1,5 @@
 """The size that a request announces for its body."""
 
-from __future__ import annotations
-
 lazy from fastapi import Request
 
 

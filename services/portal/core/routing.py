@@ -1,7 +1,5 @@
 """What a feature gives to the site, and what its routes are given."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime

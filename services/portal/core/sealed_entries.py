@@ -1,7 +1,5 @@
 """The data needed to verify an archived log entry: its bytes, signed event, inclusion proof and checkpoint."""
 
-from __future__ import annotations
-
 import base64
 import json
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The reading of birth dates, which tell namesakes apart."""
 
-from __future__ import annotations
-
 import re
 from datetime import date, timedelta
 from typing import Final

@@ -1,7 +1,5 @@
 """The reading of the cells that hold appraisal classes, and of the legends that explain them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any, Final

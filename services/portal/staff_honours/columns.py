@@ -1,7 +1,5 @@
 """The columns of a staff workbook. A heading names a field, and may add a year and a title, class or level."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The reading of what may keep somebody from a title: discipline, and time away from work."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

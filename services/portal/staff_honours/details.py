@@ -1,7 +1,5 @@
 """The details of a decision that enter the log. The workbook keeps them until then."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """The reading of the cells that say "as above". In a row of years, clerks also write that for "as in the year before"."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

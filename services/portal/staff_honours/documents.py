@@ -1,7 +1,5 @@
 """The documents and certificates of an office's yearly titles."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence, Sized
 from datetime import date

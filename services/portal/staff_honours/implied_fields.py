@@ -1,7 +1,5 @@
 """The fields of a staff table that its name, its headings or a part of another column give."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

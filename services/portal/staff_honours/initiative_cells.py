@@ -1,7 +1,5 @@
 """The reading of the cells that list initiatives, their levels, and whether they were recognised."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """What each table of a staff workbook is about: its year, whether it lists the staff, and the year of each column."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace

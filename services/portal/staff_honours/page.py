@@ -1,7 +1,5 @@
 """The page of staff titles. Names exist only in the page and in the request that is being answered."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import secrets

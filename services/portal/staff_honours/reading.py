@@ -5,8 +5,6 @@ Every table is read in the same way: a row names a person or division, and a cel
 year is in the column's heading, in the row, or in the table's title.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial

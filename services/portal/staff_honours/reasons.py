@@ -1,7 +1,5 @@
 """The words that say why somebody is eligible for a title or not, and what became of it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

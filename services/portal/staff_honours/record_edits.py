@@ -1,7 +1,5 @@
 """The user's edits to the resulting records. A field is typed as the workbook writes it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any, Final

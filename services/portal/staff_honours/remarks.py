@@ -1,7 +1,5 @@
 """Remarks and cell comments. They change nothing, but the user must decide about one that speaks of discipline or revocation."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The persons and divisions of a workbook, and the matching of each table's rows to them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final

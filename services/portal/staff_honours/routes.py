@@ -1,7 +1,5 @@
 """The routes of an office's yearly titles for its staff and divisions."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

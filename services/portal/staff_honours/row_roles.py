@@ -1,7 +1,5 @@
 """The rows of a staff table that are about somebody, told from its headings by the style of their ordinal numbers."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The base salary of a staff decision, while the log lacks the statutory one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """What the signer of a decision on staff titles must confirm, because nobody has entered it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

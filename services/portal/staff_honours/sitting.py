@@ -15,8 +15,6 @@ The page carries the workbook's cells and the user's answers. Besides those of t
 =================================  ==========================================================
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """A cell of a staff workbook with its year, and the controls that all cells with the same text share."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The ways in which offices write appraisal classes, levels, titles and marks. Keys have no diacritics."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The staff workbook as a kind of import, and its records as the review page shows them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The sentences with which the summary says what is taken from a staff workbook."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """The reading of the cells that list titles and awards."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """The title that a name means, with or without the level or the authority that gave it."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

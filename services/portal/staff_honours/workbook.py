@@ -1,7 +1,5 @@
 """The workbook that the office keeps: its register, the details of the decision, and the frozen sheets."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The reading of the years in a cell: lists, ranges and school years, and the names to which they belong."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from functools import cached_property

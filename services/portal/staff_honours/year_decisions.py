@@ -1,7 +1,5 @@
 """What an office's signed decisions of one year gave to the persons and divisions of its workbook."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A snapshot of the rows that a projector is writing, with which an event handler can ask a query."""
 
-from __future__ import annotations
-
 from itertools import product
 from typing import Any, NoReturn, cast
 

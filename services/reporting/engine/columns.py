@@ -5,8 +5,6 @@ Timestamps, dates and points are stored as the strings that appear in the log, s
 same values and produces the same fingerprint.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final, NamedTuple
 

@@ -6,8 +6,6 @@ generation is live, and another may be built alongside it. Readers look up the l
 request.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass

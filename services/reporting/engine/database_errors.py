@@ -1,7 +1,5 @@
 """Classification of transient PostgreSQL errors by SQLSTATE, which the driver's exception classes do not reflect."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from sqlalchemy import Connection, Engine, event

@@ -1,7 +1,5 @@
 """Empty read models for a private SQLite database. Copying them is much quicker than creating every table and index."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from functools import cache

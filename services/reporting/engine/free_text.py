@@ -1,7 +1,5 @@
 """The fields of an event that hold prose written by its publisher, as opposed to codes, numbers and hashes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from typing import Final, get_args

@@ -6,8 +6,6 @@ An indexed table is append-only, has the primary key ``position``, and stores it
 PostgreSQL needs no extension.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, TypeAlias
 

@@ -1,7 +1,5 @@
 """The order in which names are listed: the Vietnamese alphabet, with numbers compared by value."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The marks of results and filed papers whose basis has changed. They are plain values, so a snapshot can name them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final, Literal, NamedTuple
 

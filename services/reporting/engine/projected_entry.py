@@ -1,7 +1,5 @@
 """Log entries parsed into typed values, once, for use by all projections."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from functools import cache

@@ -1,7 +1,5 @@
 """The write side of a read model: its tables, its version, and the event handlers that update the tables."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterable
 from operator import attrgetter

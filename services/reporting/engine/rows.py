@@ -5,8 +5,6 @@ Only one process at a time can commit to a set of read-model tables, so rows tha
 stay cached between batches.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from operator import itemgetter

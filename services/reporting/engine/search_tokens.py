@@ -4,8 +4,6 @@ The tokens that the search index stores, and the parser of what a user types int
 The tokens are part of a read model, so a change to them needs a new version of the search projection.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Consistent snapshots of the live read models, through which all queries read."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from functools import lru_cache

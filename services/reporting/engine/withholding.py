@@ -7,8 +7,6 @@ cluster of the withheld entry, or throughout the authority for a registry entry.
 unit are exempt, because that unit may have written the same words.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Bulk writes of a batch's rows, using each database's fastest method, in the transaction that advances the position."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from operator import itemgetter
 from typing import Any

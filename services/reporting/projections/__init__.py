@@ -1,7 +1,5 @@
 """The read models, by topic. Each module defines one model's tables, event handlers or queries."""
 
-from __future__ import annotations
-
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.awards.awards import AWARDS
 from services.reporting.projections.classes import CLASSES

@@ -4,8 +4,6 @@ The read model of a year's performance classes (*xếp loại*), the rating cate
 A unit's class follows from its points or from an explicit decision.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from decimal import Decimal

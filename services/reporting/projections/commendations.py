@@ -1,7 +1,5 @@
 """The read model of ad hoc commendations (outside the yearly awards): proposals and the authority's decisions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal

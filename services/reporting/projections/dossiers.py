@@ -1,7 +1,5 @@
 """The dossiers read model: each award dossier's progress."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """The read model of the offices' decisions on yearly titles for their staff and divisions. It has counts, and no names."""
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     code_column,
     date_column,

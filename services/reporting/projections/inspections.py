@@ -1,7 +1,5 @@
 """The inspections read model: planned visits to units, their findings, and the corrective actions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

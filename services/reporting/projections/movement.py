@@ -1,7 +1,5 @@
 """The read model of good-practice examples: what a unit did, the cluster's follow-up, and adoption by other units."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any

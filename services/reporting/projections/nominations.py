@@ -1,7 +1,5 @@
 """The eligibility read model: which units qualify for which titles, with the supporting rules, facts and events."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The read model of log entries whose text an authority has hidden, files it has removed, and uploads that events refer to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

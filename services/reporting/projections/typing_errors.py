@@ -1,7 +1,5 @@
 """Typing errors: corrections that changed no outcome, and that the papers do not mention."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, fields
 
 from services.reporting.engine.columns import (

@@ -1,7 +1,5 @@
 """In-memory read models as of an earlier log position, for pages requested with ``?as_of=`` and for a document's earlier versions."""
 
-from __future__ import annotations
-
 import sys
 from collections import deque
 from collections.abc import Generator, Iterable, Iterator, Sequence

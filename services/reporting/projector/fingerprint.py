@@ -5,8 +5,6 @@ Columns that depend on the order of the log (positions and event hashes) can be 
 compared even if the same events arrived in a different order.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import threading

@@ -6,8 +6,6 @@ resumes. The position is updated only if it still has the expected value. A comp
 over from before a rebuild, therefore fails to commit and resumes from the stored state.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ The previous generation is kept for rollback, and older ones are dropped. Reader
 half-built table, because they look up the live generation once per request.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass

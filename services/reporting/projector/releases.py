@@ -1,7 +1,5 @@
 """The list of read-model versions in each release. Run ``python -m services.reporting.projector.releases`` to update it."""
 
-from __future__ import annotations
-
 import json
 from importlib.metadata import version
 from pathlib import Path

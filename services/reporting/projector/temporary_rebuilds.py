@@ -1,7 +1,5 @@
 """Temporary rebuilds of the read models from the log, used to check that the live read models have the same content."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """Updating of the read models with old log entries that were removed from Redis and remain only in the archive."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Counting of an authority's pending tasks in each of its cycles, from the database alone, without running the decision rules."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Container, Iterator, Sequence
 from datetime import date

@@ -4,8 +4,6 @@ Four tables of what is in force, for analysts. A plain sum over one of them equa
 They are built from the read API's queries and never stored. The manual promises their columns.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """A year's dossiers, each with the working-day deadlines of its steps."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """The papers that a cluster has filed, and the marks of those whose text has changed since."""
 
-from __future__ import annotations
-
 from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult
 from services.reporting.projections.conference.conferences import cluster_reports, conferences
 from services.reporting.projections.voting.outdated import outdated_results

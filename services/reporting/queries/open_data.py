@@ -1,7 +1,5 @@
 """Public CSV and Excel exports of the read models, and the data dictionary that describes their columns."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """A summary of a cycle's results from the read models, as printed by the demo."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any

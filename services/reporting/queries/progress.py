@@ -4,8 +4,6 @@ The definition of done, due and overdue for a cycle, as pure functions of read-m
 The home screens, the public board and the API all use it, so they cannot disagree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, timedelta

@@ -4,8 +4,6 @@ The season of a year's reports and of its end: the day from which the desks ask 
 The judges accept these steps all year. A season changes no offer, deadline, calendar or reminder.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """CSV and XLSX export that keeps numbers numeric and prevents text from running as a formula."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

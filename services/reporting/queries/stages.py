@@ -1,7 +1,5 @@
 """The six stages of a cluster's year, and which of them the cluster is in."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import date
 from typing import Final, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The steps of a year that a cluster does not use, which its pages leave out."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Final
 

@@ -4,8 +4,6 @@ Explanation of how a unit came to receive an award, from the eligibility check a
 It also covers the proposal, the dossier and the council's vote, and recomputes the reward.
 """
 
-from __future__ import annotations
-
 from fractions import Fraction
 from math import ceil
 from typing import Any

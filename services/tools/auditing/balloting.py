@@ -5,8 +5,6 @@ It lists the ballot's opening, its voter roll and its votes or paper counts. It 
 the number of votes required to win.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any, Final
 

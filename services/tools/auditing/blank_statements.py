@@ -1,7 +1,5 @@
 """The sentences in a paper's blanks that name a unit, an award or an amount. In doubt, a sentence is among them."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections import Counter

@@ -1,7 +1,5 @@
 """Selection, from the warnings (caveats) that verifying a log produces, of those that concern the result being explained."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from services.ballots.domain import JUDGE as BALLOTS

@@ -1,7 +1,5 @@
 """Data structures for the explanation of a result: the log entries that it depends on, and why each one matters."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass, field
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeGuard, TypeVar

@@ -1,7 +1,5 @@
 """Explanation of the performance grade (class) that each unit received, either from its points or by a decision."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from services.tools.auditing.chain import Explanation, format_points_text

@@ -4,8 +4,6 @@ The ``thidua replay``, ``diff``, ``explain``, ``duties``, ``export``, ``minutes`
 Each command takes an archive as ``thidua verify`` does, and checks it against the trusted keys before reading it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The sentences with which the explanation of a ballot concludes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from services.tools.auditing.names import title_names

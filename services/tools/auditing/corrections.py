@@ -1,7 +1,5 @@
 """Explanation of the corrections and withdrawals that affected a result, and of whether the result is outdated."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from services.reporting.projections.log.corrections import (

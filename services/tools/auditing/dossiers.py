@@ -1,7 +1,5 @@
 """``thidua paper … --evidence``: one dossier file per proposed unit, built from copies of the archive and evidence store."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from hashlib import sha256
 from pathlib import Path

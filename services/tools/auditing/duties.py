@@ -1,7 +1,5 @@
 """The tasks and available actions of a unit or an authority, computed from a log with the services' decision rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime

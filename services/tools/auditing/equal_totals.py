@@ -1,7 +1,5 @@
 """Explanation of how the rulebook's tie-break steps order two units with equal totals."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from decimal import Decimal
 from typing import Any, Final, NamedTuple, cast

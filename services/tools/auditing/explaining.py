@@ -1,7 +1,5 @@
 """Explanation of a published result: the archived log entries that it depends on, with their signers and proofs."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Mapping
 from datetime import date

@@ -1,7 +1,5 @@
 """Export of a verified log for use in other tools: what is in force, events, read models, a dictionary and checksums."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable, Iterable, Iterator

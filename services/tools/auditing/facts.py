@@ -1,7 +1,5 @@
 """An in-memory list of the recorded events that a result may depend on, searchable by type and by hash."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from datetime import date

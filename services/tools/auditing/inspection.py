@@ -1,7 +1,5 @@
 """The application's part of an audit: rebuilt papers, each year's results, and what changed after a position."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import cache

@@ -1,7 +1,5 @@
 """The read models of an archive as the site shows them: without the text that an authority has withheld."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

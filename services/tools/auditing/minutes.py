@@ -4,8 +4,6 @@
 The result matches the minutes on the public web page.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The names in a question to ``thidua explain``: whether the log has them, and otherwise which ones it has."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Explanation of why a unit was not proposed for a title: too few votes or places, no nomination, or an unmet condition."""
 
-from __future__ import annotations
-
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.names import name_the_titles, name_the_units

@@ -1,7 +1,5 @@
 """Terminal output of the auditor commands, in Vietnamese followed by English. An explanation has one language."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The comparison of what a decision on paper grants with what the log has decided by its end."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

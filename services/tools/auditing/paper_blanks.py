@@ -6,8 +6,6 @@ change other text: a date decides the salary, a tick adds a total, and a deputy 
 those, values from the paper are tried. A value counts only as far as the paper rebuilt with it then matches.
 """
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections import Counter

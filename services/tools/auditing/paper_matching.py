@@ -4,8 +4,6 @@ The comparison of a paper's lines with those of a rebuilt paper that has a mark 
 Only the rebuilt paper's marks count. A blank ends with its paragraph, unless it is one for running text.
 """
 
-from __future__ import annotations
-
 import heapq
 import re
 from collections.abc import Container, Iterator, Sequence

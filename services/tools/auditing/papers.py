@@ -4,8 +4,6 @@
 The files are byte-identical to those that the public pages serve, given the same details.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pydantic import TypeAdapter, ValidationError

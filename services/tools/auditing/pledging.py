@@ -1,7 +1,5 @@
 """Explanation for auditors of a cluster's signed pledge, and of a unit's history of names, memberships and keys."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.tools.auditing.chain import Explanation, add_triggering_event

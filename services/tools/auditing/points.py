@@ -1,7 +1,5 @@
 """The part of a ranking's explanation that finds each unit's scores, reports and adjustments in the log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from decimal import Decimal

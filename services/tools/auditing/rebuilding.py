@@ -1,7 +1,5 @@
 """The search for the document that an auditor's paper is, among those that the log gives at its checkpoint."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import astuple, replace

@@ -1,7 +1,5 @@
 """Rebuilding of the read models as they were at a given log position, to inspect or compare their contents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass

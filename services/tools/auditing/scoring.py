@@ -1,7 +1,5 @@
 """Explanation of a unit's rank, which recomputes its points from its self-assessment and every later change."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from decimal import Decimal
 from itertools import combinations, pairwise

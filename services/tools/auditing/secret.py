@@ -1,7 +1,5 @@
 """Explanation of a secret ballot's outcome: its setup, its voters, the trustees' decryptions and each nominee's total."""
 
-from __future__ import annotations
-
 from services.tools.auditing.votes import describe_replacement
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

@@ -1,7 +1,5 @@
 """Explanation of how a tie between units with equal votes was broken, or why it is still open."""
 
-from __future__ import annotations
-
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.scoring import explain_standings
 from thidua.contracts import ballots as b

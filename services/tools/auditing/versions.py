@@ -1,7 +1,5 @@
 """The other versions of a result: what each said, which one was approved, and who changed what between them."""
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from typing import Any
 

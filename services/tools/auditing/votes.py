@@ -1,7 +1,5 @@
 """Explanation of the votes, hands and written opinions of an open ballot: which of them count, and what replaced the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """All the results of a year, as ``thidua explain`` concludes them, each with the signed events behind it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from typing import Final, NamedTuple

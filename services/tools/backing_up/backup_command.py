@@ -1,7 +1,5 @@
 """``thidua backup``: the command that backs up a running system or verifies an existing backup."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The public keys against which a backup is verified, when the backup and the keys may come from either side of a replacement."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The copy of the keys as a folder with a manifest, which is encrypted unless the operator asks otherwise."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """``thidua backups confirm-folder`` and ``withdraw-folder``: whether the scheduled backups go to other hardware."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Final
 

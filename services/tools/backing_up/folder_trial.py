@@ -1,7 +1,5 @@
 """A trial of what backups need from their folder, before the operator relies on it."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The record of a copy that the operator has made."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

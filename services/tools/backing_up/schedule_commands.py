@@ -1,7 +1,5 @@
 """``thidua backups``: commands to run, list and fetch scheduled backups, and to record copies off the machine."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shlex

@@ -1,7 +1,5 @@
 """``thidua vault backup``: the command that backs up the vault."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

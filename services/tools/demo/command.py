@@ -1,7 +1,5 @@
 """``thidua demo``: the command that runs the whole system locally and plays a scenario through its HTTP API."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import shutil

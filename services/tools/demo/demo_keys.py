@@ -5,8 +5,6 @@ The demo's own proxy serves them in place of an empty script of the portal. No s
 setting can make an installation serve a key.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Sequence

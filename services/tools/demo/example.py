@@ -1,7 +1,5 @@
 """The example year on a Compose stack. ``deploy/example`` runs this module in the operator's container."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Iterator

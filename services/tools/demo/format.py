@@ -5,8 +5,6 @@ A scenario contains only inputs. The one exception is a line's ``expect`` field,
 an event that must be refused.
 """
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left
 from dataclasses import dataclass

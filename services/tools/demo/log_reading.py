@@ -1,7 +1,5 @@
 """Reading of a sandbox's log directly from Redis."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Final, NoReturn

@@ -6,8 +6,6 @@ each morning, would send almost nothing. This module runs the service's rules ov
 scenario's own clock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from datetime import datetime, time, timedelta

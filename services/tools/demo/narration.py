@@ -1,7 +1,5 @@
 """The log's entries in words, for the terminal: a year in a few lines, and then each new entry."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Sequence

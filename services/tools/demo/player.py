@@ -1,7 +1,5 @@
 """The player that submits a scenario's events over HTTP, one at a time, waiting for each response."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field

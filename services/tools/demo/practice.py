@@ -1,7 +1,5 @@
 """What an integrator needs to practise on the demo: a unit's folder with a sample report, and Redis users."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from contextlib import closing

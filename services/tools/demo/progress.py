@@ -1,7 +1,5 @@
 """The demo's progress messages, written to a terminal, a file or a pipe."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Playback of a scenario through the judges alone, in this process, to find the judge version that it needs."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from contextlib import suppress

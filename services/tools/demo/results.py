@@ -1,7 +1,5 @@
 """The demo's final output: the year's results and suggested next steps."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from collections.abc import Sequence

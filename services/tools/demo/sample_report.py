@@ -1,7 +1,5 @@
 """The control on the events page of ``thidua demo``, which its proxy serves in place of an empty script of the portal."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """A complete local system with a sandbox log, initialised for a scenario and ready to play it."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Iterator, Mapping

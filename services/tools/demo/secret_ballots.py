@@ -5,8 +5,6 @@ The messages of trustees and voters depend on keys and on the log, so their line
 and the event type. :class:`SimulatedVotingClients` computes the data when each line is played.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections import defaultdict

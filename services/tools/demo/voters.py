@@ -4,8 +4,6 @@ Simulated trustees and voters of a secret ballot, all in one process, for use in
 In production each participant has a separate client, and nobody has all of these secrets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The page that the demo shows in place of signing in while it plays the year with the offices' keys."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """``thidua discard``: the command that deletes a wrongly initialised log or a sandbox, so that a new log can be created."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import suppress

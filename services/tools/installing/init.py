@@ -1,7 +1,5 @@
 """``thidua init``: the command that creates a new log's keys on disk and its genesis entries in Redis."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """Initialising a log from values that the operator has given."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The creation of a new log: its keys on disk, its genesis entries in Redis and the record of both."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from contextlib import closing

@@ -1,7 +1,5 @@
 """``thidua log policy``: the command that prints the log's policy file and key fingerprint."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """The log's policy file and key fingerprint, also for a log of an earlier release."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

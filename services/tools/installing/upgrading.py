@@ -1,7 +1,5 @@
 """``thidua upgrade``: the command that backs up, replays the log with the new release, and builds its read models."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

@@ -1,7 +1,5 @@
 """``thidua log access`` shows or changes who may read the log."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

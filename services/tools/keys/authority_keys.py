@@ -1,7 +1,5 @@
 """``thidua log authority-keys``: the command that uses the root key to register the browser keys of the authority's staff."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Reading the registered keys, and publishing the events that replace one."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from contextlib import closing

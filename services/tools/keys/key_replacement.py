@@ -4,8 +4,6 @@ The replacement of a log's checkpoint key on a stopped installation.
 It stores no progress. The home folder changes first and the archive's checkpoint last, so each run sees what remains.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """``thidua access``: commands that create and delete the Redis users of direct publishers and of subscribers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Creating and deleting the Redis users of direct publishers and subscribers."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -4,8 +4,6 @@
 It stores no progress. Each run finds the remaining steps from the log and the key files.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """``thidua log replace-keys``: the command that gives the log a new key fingerprint, and lists the steps that remain."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Container, Iterator

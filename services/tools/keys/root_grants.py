@@ -1,7 +1,5 @@
 """What root keys have granted and is still in force, and the other open invitations. Replacing a root key ends none of it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Self

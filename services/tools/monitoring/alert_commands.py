@@ -1,7 +1,5 @@
 """``thidua alerts``: the commands that test the recipients and acknowledge a finding."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """``thidua doctor``: the command that writes a support bundle with the processes' status and no secrets."""
 
-from __future__ import annotations
-
 import json
 import platform
 import zipfile

@@ -1,7 +1,5 @@
 """``thidua notifications``: the operator's view of mails and webhooks. The commands work while the service runs."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

@@ -1,7 +1,5 @@
 """Readers of the entries that the read models had to leave out, for ``thidua parked list``."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any
 

@@ -1,7 +1,5 @@
 """``thidua recheck``: the command that has the door validate the signatures of all stored PDFs again."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Annotated, Final

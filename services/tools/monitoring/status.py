@@ -1,7 +1,5 @@
 """``thidua status`` and ``thidua parked``: daily health checks for operators. The status asks the processes only over HTTP."""
 
-from __future__ import annotations
-
 import time
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The status report as an operator reads it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Final
 

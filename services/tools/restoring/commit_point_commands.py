@@ -1,7 +1,5 @@
 """``thidua commit-point``: the commands that check the commit point, restore from it, and stop using it."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """``thidua log restore``, and the command that clears the archive's alarm."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from pathlib import Path

@@ -5,8 +5,6 @@ With a commit point, the log is read to its end there. Nothing is lost then, so 
 and the backup is optional.
 """
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

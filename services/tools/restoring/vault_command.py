@@ -1,7 +1,5 @@
 """``thidua vault restore``: the command that restores the vault without its erased rows."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """``thidua log correct-clock``: the command that records that the server's clock was far ahead and has been corrected."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """``thidua log judge-version``: the command that switches a running log to a newer version of the decision rules."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

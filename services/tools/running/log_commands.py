@@ -1,7 +1,5 @@
 """``thidua log``: the commands that remove archived entries and stray entries from Redis."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from typing import Annotated, Any

@@ -1,7 +1,5 @@
 """The search for an inbox's stray entries, and their removal."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.log.names import parse_stream_id

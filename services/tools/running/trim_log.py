@@ -1,7 +1,5 @@
 """The checks that ``thidua log trim`` makes on the archive and its backup before removing entries from Redis."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from services.archive.trimming import (

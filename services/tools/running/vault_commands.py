@@ -1,7 +1,5 @@
 """``thidua vault``: operator commands to add, list, disclose and erase personal data; each erasure is recorded in the log."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import AsyncIterator, Iterator
 from contextlib import contextmanager

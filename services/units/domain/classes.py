@@ -1,7 +1,5 @@
 """Rules for performance classes (*xếp loại*): defining a year's classes and assigning units to them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal

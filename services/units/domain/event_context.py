@@ -1,7 +1,5 @@
 """The context in which the units service validates an event, and the checks common to all its events."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Evidence files, and signed documents that are attached to the event from which they were generated. A file may be deleted in a closed year."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final

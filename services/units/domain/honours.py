@@ -1,7 +1,5 @@
 """Rules for an office's yearly titles for its staff and divisions. Eligibility is not checked, because the log has no persons."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from typing import Final

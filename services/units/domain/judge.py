@@ -1,7 +1,5 @@
 """The judge of the units service: the checks common to all events, after which their topic decides."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from functools import partial
 from typing import Final, cast

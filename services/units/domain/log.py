@@ -5,8 +5,6 @@ These events open or restore the log, activate a version of the decision rules, 
 authority.
 """
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

@@ -4,8 +4,6 @@ The actions that the units service can offer to a user.
 An action is shown only if the service's judge (decider) would accept its event.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 

@@ -4,8 +4,6 @@ The comparison of a published ranking with the one that the facts now give.
 No rule has to know which events affect a ranking: whatever changes it is recorded as ``ranking-rechecked``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime

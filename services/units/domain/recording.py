@@ -1,7 +1,5 @@
 """Rules and available actions for permissions to enter events on a unit's behalf, and for disputes of such events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date

@@ -1,7 +1,5 @@
 """Rules for correcting and withdrawing the events of a cycle, including reopening scoring and the year."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final, cast
 

@@ -1,7 +1,5 @@
 """Units' reports, also for a cluster's additional periods, and the points for punctual reporting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Hiding a log entry's text or a file, and erasing personal data, of which the log stores only hash commitments."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The statement of a typing error, under which a ranking with the same outcome keeps its version."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Rules for a cycle's lifecycle: opening, registrations, exceptions, suspensions, mid-year review and closing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

@@ -6,8 +6,6 @@ follow the previous event of the same key, and arrival times must not decrease. 
 here. The archive service runs these checks on every entry before archiving it, and a verifier repeats them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, Final, NoReturn, Protocol
 

@@ -4,8 +4,6 @@ The rule that decides which administrative event could have caused a difference 
 Takedowns and activations neither remove nor move an entry, so they are never a cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from math import inf

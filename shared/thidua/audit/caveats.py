@@ -1,7 +1,5 @@
 """Caveats: the individual findings of a verification that an auditor must read, with the results they could affect."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import asdict, dataclass, field, replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The numbered checks (V01 to V20) of a log verification, with what each does and does not prove."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The colours of an office file, and whether text in one can be read on another."""
 
-from __future__ import annotations
-
 import colorsys
 import re
 from functools import lru_cache

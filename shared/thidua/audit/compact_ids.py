@@ -1,7 +1,5 @@
 """A set of event ids that needs eight bytes of memory per id, a tenth of what a ``set`` of integers needs."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Comparison of two copies of a log, to find whether one is a prefix of the other or where they diverge."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from thidua.tlog.faults import ArchiveFaultError

@@ -6,8 +6,6 @@ what was dropped. It comes without the signed event, whereas outboxes and browse
 counts only together with its event.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple

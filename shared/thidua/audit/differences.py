@@ -1,7 +1,5 @@
 """A description of how a log entry differs from what the rules give."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """Verification check V19: each row of disclosed personal data must match a commitment (salted hash) in the log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The resumable download of an archive over HTTP. Nothing that the server sends is trusted."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """Incremental download of a log over HTTP into a local folder, followed by verification of the copy."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 lazy import httpx

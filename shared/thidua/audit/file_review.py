@@ -1,7 +1,5 @@
 """Verification check V17: each file that an auditor supplies must match a hash that an event in the log refers to."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import stat

@@ -1,7 +1,5 @@
 """The results collected during a log verification, and the resume file that records completed work."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

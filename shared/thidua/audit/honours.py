@@ -1,7 +1,5 @@
 """The part of check V19 that compares an office's workbook with its decisions on the titles of its staff."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What the application reads from a verified log for an auditor: its papers and its years' results. Texts are messages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
 from typing import NamedTuple, Protocol
@@ -61,7 +59,7 @@ class RebuiltPaper(NamedTuple):
     kind: str
     name: str
     raw: bytes
-    content: Content
+    content: "Content"  # noqa: UP037 - defining the class would import the readers of papers
     blanks: tuple[FilledBlank, ...] = ()
     differences: tuple[Difference, ...] = ()
     overtaken: tuple[Overtaken, ...] = ()

@@ -1,7 +1,5 @@
 """The parts of a verification that ``thidua-services`` provides, if it is installed."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from importlib.metadata import EntryPoint, entry_points
 from pathlib import Path

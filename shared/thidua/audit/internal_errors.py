@@ -1,7 +1,5 @@
 """The naming of a mistake in this program, so that an auditor never takes it for a finding about the log."""
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Parsing of a point in the log's history, which a user gives as either a log position or a time."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """What an auditor is told when the log names a newer checkpoint key than the one that she trusts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The parts of a Word or Excel file, found as an office program finds them, and the lines that they show."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 import unicodedata

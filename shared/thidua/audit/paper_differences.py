@@ -1,7 +1,5 @@
 """What a paper has in its blanks and where it differs from the rebuilt one, in words."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from operator import eq

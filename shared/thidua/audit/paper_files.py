@@ -1,7 +1,5 @@
 """The reading of an auditor's papers: Word and Excel files of the product, and pictures or texts of their QR codes."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import io

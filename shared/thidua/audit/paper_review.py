@@ -1,7 +1,5 @@
 """The comparison of papers with the log: their checkpoints, which belong to check V11, and then their text."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -33,11 +31,15 @@ _COMPARISONS: Final = {
 }
 
 
+type _Paper = Paper
+"""A dataclass evaluates even a quoted field type, which would import the readers of papers."""
+
+
 @dataclass(frozen=True, slots=True)
 class PaperCheck:
     """What the log says about a paper. ``changes`` is ``None`` if the results were not compared."""
 
-    paper: Paper
+    paper: _Paper
     state: State = "not-checked"
     finding: str = both(
         "Chưa đối chiếu được, vì không đọc hết sổ.",

@@ -5,8 +5,6 @@ It reports uses of the root key, keys added for someone else, restores from a ba
 clock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """An audit's report as one HTML file to print and sign. It is built as a tree, so the log's text stays text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from datetime import datetime

@@ -7,8 +7,6 @@ events in order of arrival. An event is therefore *owed* an entry if, when its s
 arrival, it was the next event of its key. :mod:`thidua.audit.causes` decides what can explain a difference.
 """
 
-from __future__ import annotations
-
 import json
 import unicodedata
 from collections.abc import Callable, Iterator, Mapping, Sequence

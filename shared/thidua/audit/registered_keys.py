@@ -1,7 +1,5 @@
 """Extraction of the public keys registered in an archive, for verifying event signatures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Final, NamedTuple

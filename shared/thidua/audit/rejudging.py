@@ -8,8 +8,6 @@ event that a service had to generate is missing.
 An event that failed schema validation is stored only as a hash, so it is counted as not replayed.
 """
 
-from __future__ import annotations
-
 import json
 from collections import deque
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The extra audits that run during a replay of the log: of what only the operator vouches for, and of publishers' evidence."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -35,7 +33,7 @@ class PublisherEvidence:
 
     receipts: KeptReceipts = field(default_factory=KeptReceipts)
     files: Mapping[Path, str] = field(default_factory=dict)
-    papers: Sequence[Paper] = ()
+    papers: "Sequence[Paper]" = ()  # noqa: UP037 - defining the class would import the readers of papers
     is_of_one_office: bool = False
     """Whether an office checks its own receipts, and so cannot be asked for the others'."""
 

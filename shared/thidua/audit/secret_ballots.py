@@ -1,7 +1,5 @@
 """Check V16: verify the proofs of each secret ballot in a log and compare them with the published result."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

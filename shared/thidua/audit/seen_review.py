@@ -1,7 +1,5 @@
 """Check V11: the log contains each checkpoint that an event names as ``seen``."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 

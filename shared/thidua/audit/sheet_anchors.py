@@ -1,7 +1,5 @@
 """The cells that a picture covers, whichever kind of anchor holds it."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Mapping
 from itertools import accumulate

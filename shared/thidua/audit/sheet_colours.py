@@ -1,7 +1,5 @@
 """The colours of a workbook's fonts and fills."""
 
-from __future__ import annotations
-
 from typing import Final
 lazy from xml.etree.ElementTree import Element
 

@@ -1,7 +1,5 @@
 """The lines of a workbook, with each cell as it is displayed. Whatever could hide a cell becomes a line of its own."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from decimal import ROUND_HALF_UP, Decimal

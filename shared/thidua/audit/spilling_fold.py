@@ -4,12 +4,11 @@ A service's state for replaying a long log: cycles that have stopped changing mo
 The file has no name and lives only as long as the replay, so its format concerns no other process or release.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import io
 import pickle
 import weakref
+from annotationlib import Format, get_annotations
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from datetime import datetime
@@ -40,13 +39,12 @@ def _read_only(items: dict[Any, Any]) -> Mapping[Any, Any]:
 def _linked_list_fields(kind: type) -> tuple[str, list[str]] | None:
     """If *kind* is a linked list's node, return the name of its link and the names of its other fields."""
     if dataclasses.is_dataclass(kind):
-        fields = {field.name: field.type for field in dataclasses.fields(kind)}
+        names = [field.name for field in dataclasses.fields(kind)]
     else:
-        # A named tuple wraps each annotation in a ForwardRef.
-        annotations = kind.__annotations__ if hasattr(kind, "_fields") else {}
-        fields = {name: getattr(of, "__forward_arg__", of) for name, of in annotations.items()}
-    link = next((name for name, of in fields.items() if of == f"{kind.__name__} | None"), None)
-    return (link, [name for name in fields if name != link]) if link else None
+        names = list(getattr(kind, "_fields", ()))
+    written = get_annotations(kind, format=Format.STRING) if names else {}
+    link = next((name for name in names if written.get(name) == f"{kind.__name__} | None"), None)
+    return (link, [name for name in names if name != link]) if link else None
 
 
 def _linked_list(kind: type, link: str, nodes: list[dict[str, Any]]) -> object:

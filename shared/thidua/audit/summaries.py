@@ -1,7 +1,5 @@
 """Sentences that tell a reader who knows no check's number what went wrong, and with whose event."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

@@ -6,8 +6,6 @@ the times of the preceding entries. Either contradiction alone can have an innoc
 clock or an outage; both together rarely do.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime
 from typing import Any, Final, NamedTuple

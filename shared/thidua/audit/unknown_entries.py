@@ -1,7 +1,5 @@
 """The search for the first entry that only a newer release can read, and what remains provable before it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The sentences of a verification's verdict, which the terminal and the printable report share."""
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
 

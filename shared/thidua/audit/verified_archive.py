@@ -1,7 +1,5 @@
 """Read access to an archive folder after verifying it against a trust policy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path

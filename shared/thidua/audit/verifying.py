@@ -1,7 +1,5 @@
 """Full verification of an untrusted archive folder against a policy, running all checks in parallel processes."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, as_completed

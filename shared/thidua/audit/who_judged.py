@@ -6,8 +6,6 @@ as one of the log's initial (genesis) entries, or name a version of the rules th
 Without this check, either lie would let it record an event that the rules forbid.
 """
 
-from __future__ import annotations
-
 from thidua.contracts import service_of
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.genesis import FoundingRule

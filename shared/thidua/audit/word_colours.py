@@ -1,7 +1,5 @@
 """The colour of a Word file's text, and what lies behind it."""
 
-from __future__ import annotations
-
 import re
 from typing import Final, NamedTuple
 lazy from xml.etree.ElementTree import Element

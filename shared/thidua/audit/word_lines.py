@@ -1,7 +1,5 @@
 """The lines of a Word file, in order. Whatever could hide text or add to it becomes a line of its own."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple

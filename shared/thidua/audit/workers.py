@@ -1,7 +1,5 @@
 """The verification jobs that run in worker processes; each needs only the archive folder."""
 
-from __future__ import annotations
-
 import multiprocessing
 import sys
 import threading

@@ -1,7 +1,5 @@
 """Extraction of an archive from an untrusted ZIP file, which may have been unpacked and packed again."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import zlib

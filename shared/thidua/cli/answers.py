@@ -1,7 +1,5 @@
 """Conventions shared by all commands: exit codes, common options, ``--json``, results on stdout and messages on stderr."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Mapping

@@ -4,8 +4,6 @@ The ``thidua`` command: the library's subcommands and those that installed packa
 Only the requested subcommand is imported, so ``thidua verify`` needs no broker or database package.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import sys

@@ -1,7 +1,5 @@
 """``thidua archive copy|policy``: an auditor's own copy of a site's archive, and its policy file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

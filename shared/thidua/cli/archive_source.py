@@ -1,7 +1,5 @@
 """Access to the log archive named on the command line (a folder, a ZIP file or a URL), and to the keys that verify it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A whole audit in one call, which ``thidua report`` and programs share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace

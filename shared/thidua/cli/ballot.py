@@ -1,7 +1,5 @@
 """``thidua ballot credential|cast|challenge|check|export``: the voter's commands for a secret ballot."""
 
-from __future__ import annotations
-
 import secrets
 from pathlib import Path
 from typing import Annotated

@@ -1,7 +1,5 @@
 """``thidua ballot challenge|check``: checks that a vote was encrypted as chosen and is in the ballot box."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Annotated

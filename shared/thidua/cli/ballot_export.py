@@ -1,7 +1,5 @@
 """``thidua ballot export``: export of a secret ballot as a Belenios ``.bel`` archive, for any verifier."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 from pathlib import Path
 from typing import Annotated

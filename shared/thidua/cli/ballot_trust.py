@@ -1,7 +1,5 @@
 """Where a voter's or trustee's commands read the log, and which keys they trust, if only ``key join`` wrote the settings."""
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """Code shared by the voter and trustee commands: reading the log, obtaining passphrases and publishing events."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """``thidua event send --dry-run``: the trial of a file's events."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, replace
 from typing import Final
 

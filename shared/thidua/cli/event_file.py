@@ -1,7 +1,5 @@
 """A user's file of events: one event, ``{"events": […]}``, a JSON array, or JSON Lines."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """``thidua event sign|validate|send|follow``: commands that validate, sign and send events, or print the feed."""
 
-from __future__ import annotations
-
 import json
 import sys
 from contextlib import closing

@@ -1,7 +1,5 @@
 """``thidua evidence put|status|get|delete``: commands that upload, look up, download and delete evidence files."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Annotated

@@ -1,7 +1,5 @@
 """``thidua excel template|check|import|export``: commands for departments that work with Excel workbooks."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator

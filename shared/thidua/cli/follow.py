@@ -1,7 +1,5 @@
 """``thidua event follow``: print the feed of accepted events."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Annotated

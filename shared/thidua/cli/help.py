@@ -1,7 +1,5 @@
 """Help and usage errors in one language, with the commands grouped by task."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from inspect import cleandoc, unwrap
 from typing import Any, Final, TypeVar, get_args, get_type_hints

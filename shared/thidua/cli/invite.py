@@ -1,7 +1,5 @@
 """``thidua key invite``: an invitation for a unit's program or clerk to register a key."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import Annotated
 

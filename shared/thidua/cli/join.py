@@ -4,8 +4,6 @@
 The key's file and the acceptance's outbox are named after the invitation, so a repeated command finds them.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 import time

@@ -1,7 +1,5 @@
 """``thidua key leaked``: the report of a leaked key, and the revocation of what came from it."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from datetime import date, datetime
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """``thidua key register``: registration of a new key from its request line, after two people compare its check code."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """``thidua keygen``: generation of a publisher's key pair."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

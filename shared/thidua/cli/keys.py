@@ -1,7 +1,5 @@
 """``thidua key rotate``: replacement of a signing key. The old key stays in use until the log records the change."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 from typing import Annotated, Any

@@ -1,7 +1,5 @@
 """``thidua outbox list|flush|drop|receipts``: commands that manage the local queue of outgoing events."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import Annotated, Final
 

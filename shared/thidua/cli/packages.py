@@ -1,7 +1,5 @@
 """``thidua package make|import``: commands that deliver events in a signed file when there is no connection."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 from typing import Annotated

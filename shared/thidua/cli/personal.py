@@ -4,8 +4,6 @@
 The name itself is written to a signed file for the vault, the store of personal data.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import sys

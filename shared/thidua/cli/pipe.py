@@ -1,7 +1,5 @@
 """Lines on standard output that must not be taken for delivered unless they were."""
 
-from __future__ import annotations
-
 import errno
 import os
 import select

@@ -1,7 +1,5 @@
 """The progress of long work, shown only on a terminal."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """``thidua receipt show|check|countersign``: commands that fetch, verify and confirm event receipts."""
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import closing, suppress

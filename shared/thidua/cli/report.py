@@ -1,7 +1,5 @@
 """``thidua report``: a whole audit, with a report to print and file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

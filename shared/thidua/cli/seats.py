@@ -1,7 +1,5 @@
 """The shared set-up of the commands for a trustee, who holds a share of an election's decryption key."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """One-line command summaries, parsed from source because importing every command takes seconds."""
 
-from __future__ import annotations
-
 import ast
 from functools import cache
 from importlib.util import find_spec

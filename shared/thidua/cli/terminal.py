@@ -1,7 +1,5 @@
 """The language that the user of a command has chosen, and printing in it."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

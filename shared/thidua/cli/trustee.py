@@ -1,7 +1,5 @@
 """``thidua trustee init|confirm|drill|decrypt|destroy``: commands for the holder of a key share, who trusts no server."""
 
-from __future__ import annotations
-
 import secrets
 import time
 from typing import Annotated

@@ -1,7 +1,5 @@
 """``thidua verify``: verification of an archive against independently obtained keys."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """``thidua witness``: a server that a province runs to cosign the log's checkpoints; it needs only a key and a folder."""
 
-from __future__ import annotations
-
 import time
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer

@@ -1,7 +1,5 @@
 """Credentials for reading an installation that only members may read: sessions signed with a key, and read-only tokens."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from http import HTTPStatus

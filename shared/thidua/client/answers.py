@@ -5,8 +5,6 @@ Gateways, firewalls and sign-in portals answer in its place with any status, so 
 expected document, or a problem with one of our refusal codes. Every release has answered in these shapes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """The client for programs that use asyncio."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncGenerator, Callable, Collection
 from functools import partial

@@ -5,8 +5,6 @@ A thread cannot be cancelled from outside, so that code asks at each step whethe
 Outside such a call, the functions here see no cancellation.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

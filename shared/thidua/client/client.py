@@ -1,7 +1,5 @@
 """The client that ``thidua.connect`` returns."""
 
-from __future__ import annotations
-
 import math
 import os
 import time

@@ -1,7 +1,5 @@
 """Client credentials: a bearer token, a TLS client certificate, and access to a members-only installation."""
 
-from __future__ import annotations
-
 import re
 import ssl
 from collections.abc import Callable, Generator

@@ -1,7 +1,5 @@
 """The file in which a consumer keeps its cursor between runs."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager

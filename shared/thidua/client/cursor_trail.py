@@ -1,7 +1,5 @@
 """The cursors that a consumer has had, which tell a restore that it has already followed from one that took its history."""
 
-from __future__ import annotations
-
 import threading
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Event signing and the HTTP client for the door."""
 
-from __future__ import annotations
-
 import json
 import uuid
 from collections.abc import Callable, Sequence

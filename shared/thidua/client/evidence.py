@@ -6,8 +6,6 @@ A statement is valid for one log, one file and at most one day. Requests for a p
 authorized in the same way.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import unicodedata

@@ -1,7 +1,5 @@
 """Clients for consuming events: one for the HTTP feed, and one that uses the feed to fill gaps in a Redis stream."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The typed form of an event that the system delivers to subscribers."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from datetime import date

@@ -1,7 +1,5 @@
 """The reasons for which a service's events stay in the outbox, and whether waiting helps."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Final
 

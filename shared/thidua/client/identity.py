@@ -5,8 +5,6 @@ In order of precedence, a setting comes from a flag, the environment, ``thidua.t
 directory, or the user's configuration file (``$XDG_CONFIG_HOME/thidua/config.toml``).
 """
 
-from __future__ import annotations
-
 import re
 import stat
 import tomllib

@@ -4,8 +4,6 @@ Invitation links, and what a site says about an invitation.
 A link's fragment is the private half of a one-time P-256 key. The site is asked by a hash of it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ The secret of an invitation link and its one-time key, in the format that ``invi
 The secret is a P-256 private scalar. It is placed in the link's fragment, which browsers do not send.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Final
 

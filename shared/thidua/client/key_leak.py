@@ -1,7 +1,5 @@
 """A leaked key with the credentials that came from it, and the events that revoke them."""
 
-from __future__ import annotations
-
 from collections.abc import Container
 from dataclasses import dataclass
 from datetime import date

@@ -5,8 +5,6 @@ The key's owner pastes the request into a message, and the person who registers 
 back by telephone. A request that was replaced in transit has a different code.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import Final

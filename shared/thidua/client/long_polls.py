@@ -1,7 +1,5 @@
 """Long requests and the pauses between them, which another thread can end at once."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from concurrent.futures import FIRST_COMPLETED, Future, wait

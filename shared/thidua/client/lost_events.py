@@ -5,8 +5,6 @@ Other offices resend theirs at other times. An event that arrives before one tha
 and an early closing or approval settles figures that lack what the others have not resent yet.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from typing import Any, Final

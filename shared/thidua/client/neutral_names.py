@@ -1,7 +1,5 @@
 """The names under which files are cited. A file's own name may identify a person, and the log is permanent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final
 

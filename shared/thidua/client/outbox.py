@@ -11,8 +11,6 @@ drops it. Events signed after it cannot have reached the log, so they are then s
 stuck because of the publisher's key or origin needs no dropping: every attempt tries it again.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The state of an outbox (a local queue of outgoing events), and its reconstruction from a journal file."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import StrEnum

@@ -5,8 +5,6 @@ Every change is one transaction that is on disk before the call returns. A proce
 changes nothing.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sqlite3

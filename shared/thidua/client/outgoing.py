@@ -1,7 +1,5 @@
 """The conversion of a program's own values to an event that can be queued or tried."""
 
-from __future__ import annotations
-
 import json
 import unicodedata
 import uuid

@@ -7,8 +7,6 @@ has its own signature, which the door checks, and the manifest's signature cover
 of events.
 """
 
-from __future__ import annotations
-
 import json
 import stat
 import struct

@@ -1,7 +1,5 @@
 """Descriptions in words of the text formats that event fields require, so that no error shows a regular expression."""
 
-from __future__ import annotations
-
 from typing import Final
 
 GENERIC: Final = ("chưa viết đúng dạng quy định", "This is not in the required format")

@@ -6,8 +6,6 @@ cannot substitute another, because it would not match the commitment. Once a val
 asked to prove it. Sources: RFC 2104, Luật 91/2025/QH15 Điều 14.
 """
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import json

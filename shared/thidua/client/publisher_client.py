@@ -6,8 +6,6 @@ service receives its events in order. While one service is unavailable, only its
 services respond, events are processed in the order in which they were queued.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Requests to the site's read API."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ A receipts file has one compact JWS per line, in any order. The header's ``typ``
 an arrival receipt, a receipt for a log entry (:mod:`thidua.client.receipts`) or a countersignature.
 """
 
-from __future__ import annotations
-
 import errno
 import json
 import re

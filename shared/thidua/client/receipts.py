@@ -7,8 +7,6 @@ as an argument, ``door_key`` finds the key in the log's entries, and ``Receipt.n
 the entry at its position.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """The searches of an outbox by which a repeated call without an ID is recognised."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The results of publishing an event. Each is a class of its own, so a waiting event has no position to read."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """The delay that a server asks for before a request is repeated."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from email.utils import mktime_tz, parsedate_tz
 

@@ -1,7 +1,5 @@
 """Trials: the decision that an event would get, without a change to the outbox or the log."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, Final, Literal

@@ -1,7 +1,5 @@
 """The order and the number of the async client's calls. Neither belongs to one event loop, so several can share a client."""
 
-from __future__ import annotations
-
 import threading
 from collections import deque
 from collections.abc import Callable

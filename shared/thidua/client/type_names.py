@@ -1,7 +1,5 @@
 """The short names of event types, such as ``report-submitted``, which a publisher may write instead of a wire name."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from difflib import get_close_matches

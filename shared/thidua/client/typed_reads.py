@@ -1,7 +1,5 @@
 """The routes of the typed reads, and the conversion of their answers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import date
 from functools import cache

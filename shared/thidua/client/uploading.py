@@ -1,7 +1,5 @@
 """The upload of a program's file, from a path or from bytes, as evidence that an event can cite."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import os

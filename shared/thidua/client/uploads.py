@@ -1,7 +1,5 @@
 """The client for the evidence store: resumable uploads (tus protocol) and verified downloads."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections.abc import Callable, Iterable, Iterator

@@ -5,8 +5,6 @@ An event that passes here also passes the server's schema validation. The server
 business rules, which cannot be checked offline.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """What an event type declares about itself, besides its schema."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

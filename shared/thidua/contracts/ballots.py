@@ -1,7 +1,5 @@
 """Events of the ballots service: officers, conferences, ballots, dossiers and the authority's decisions."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from thidua.contracts.about import About

@@ -1,7 +1,5 @@
 """Building blocks of the event contracts: roles, codes, points, fractions, deadlines and the event data base class."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Lookup of the uploaded files that an event refers to. Such a reference makes a private file visible to the cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """The declarations of all event types, from which the tables of words and remedies are derived."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.contracts.registry import CONTRACTS, event_of

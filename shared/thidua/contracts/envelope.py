@@ -5,8 +5,6 @@ A payload is parsed and validated in one pass. An error in ``data`` is logged as
 the errors but no values. An error in the envelope itself is only reported to the sender.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Container

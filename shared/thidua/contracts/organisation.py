@@ -5,8 +5,6 @@ The defaults match the behaviour before these settings existed: a *cụm* with o
 elected for a calendar year.
 """
 
-from __future__ import annotations
-
 from calendar import monthrange
 from datetime import date, timedelta
 from typing import Annotated, Final, Literal

@@ -5,8 +5,6 @@ Such a target is "at least 1" in a reserved measure, and its result is 1 or 0. S
 numeric targets still reads the pledge, and reaches the same verdict.
 """
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Final, Protocol
 

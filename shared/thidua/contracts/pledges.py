@@ -1,7 +1,5 @@
 """Events of the pledges service: emulation movements, the pledge (*giao ước thi đua*), its targets and their results."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from thidua.contracts.about import About

@@ -5,8 +5,6 @@ An event entered on a unit's behalf is called a *record*. It is an ordinary even
 ``onbehalfof``, ``document`` and ``stated``.
 """
 
-from __future__ import annotations
-
 from thidua.contracts.topics.recording import DisputeAnswered as DisputeAnswered
 from thidua.contracts.topics.recording import RecordConfirmed as RecordConfirmed
 from thidua.contracts.topics.recording import RecordDisputed as RecordDisputed

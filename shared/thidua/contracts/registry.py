@@ -1,7 +1,5 @@
 """The registry of event types by wire name, with parsing and conversion between their versions."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime

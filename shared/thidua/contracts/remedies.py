@@ -4,8 +4,6 @@ The rules for correcting and withdrawing each type of event that people publish.
 Each rule states who may do so, until when, and with what effect. It is declared with its event type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from typing import Annotated, Any, Final

@@ -1,7 +1,5 @@
 """The classes that describe whether and how a mistaken event can be corrected or withdrawn, and the terms that topics share."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

@@ -5,8 +5,6 @@ No rule is hard-coded: quorum, thresholds, quotas, deadlines, scoring, tie-break
 two events, ``regulation-issued`` and ``rulebook-adopted``.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from decimal import Decimal

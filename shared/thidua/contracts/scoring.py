@@ -1,7 +1,5 @@
 """Events that change a unit's points apart from its self-assessment and the check by other units."""
 
-from __future__ import annotations
-
 from thidua.contracts.topics.scoring import AdjustmentProtested as AdjustmentProtested
 from thidua.contracts.topics.scoring import AgreedScore as AgreedScore
 from thidua.contracts.topics.scoring import BonusApproved as BonusApproved

@@ -7,8 +7,6 @@ the exact text stored in that archive. No event contains a plaintext choice, ran
 or a private key.
 """
 
-from __future__ import annotations
-
 from thidua.contracts.topics.secret_ballots import CredentialRegistered as CredentialRegistered
 from thidua.contracts.topics.secret_ballots import Digest as Digest
 from thidua.contracts.topics.secret_ballots import ElectionDrafted as ElectionDrafted

@@ -1,7 +1,5 @@
 """The parts of an event's subject."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property, lru_cache

@@ -1,7 +1,5 @@
 """Events of the units service: the registry, a cycle's lifecycle and rules, reports, scores and the ranking."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from thidua.contracts.about import About

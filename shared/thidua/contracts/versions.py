@@ -1,7 +1,5 @@
 """The selection of events by a class that a later release may have given newer versions."""
 
-from __future__ import annotations
-
 from thidua.contracts.base import EventData
 from thidua.contracts.registry import event_of, wire_names
 

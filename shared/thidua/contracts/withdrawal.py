@@ -1,7 +1,5 @@
 """The base class of the events that withdraw an earlier event."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar
 
 from pydantic import Field, StringConstraints

@@ -1,7 +1,5 @@
 """Conversion between a voter's marks for nominees and the numbers that are encrypted."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final, Literal, TypeAlias
 

@@ -1,7 +1,5 @@
 """The state of a cycle's secret ballots, rebuilt from logged events by clients that must not trust the server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import datetime

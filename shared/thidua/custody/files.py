@@ -1,7 +1,5 @@
 """Atomic writing, reading and secure deletion of files that only their owner can read."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A trustee's side of distributed key generation: choosing the next message from the messages already in the log."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Final
 

@@ -5,8 +5,6 @@ The library alone cannot judge the rules again. Without this check, a server cou
 units' names, fill a box with votes that it knows, and read the remaining vote from the sum.
 """
 
-from __future__ import annotations
-
 from thidua.audit.authentic import NotAuthenticError
 from thidua.contracts import units as u
 from thidua.language import both

@@ -1,7 +1,5 @@
 """Storage of generated passphrases in the system key store (Keychain, Windows Credential Manager or Secret Service)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Final

@@ -4,8 +4,6 @@ The history of a trustee's (key holder's) actions, rebuilt from its local journa
 This history alone determines what the trustee may do next.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple

@@ -6,8 +6,6 @@ the location in its path, at the first failed check, and :class:`NotYetError` fo
 reached.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from thidua.errors import RejectError, RetryError

@@ -1,7 +1,5 @@
 """Passphrase encryption of secrets, with Argon2id (RFC 9106) for key derivation and ChaCha20-Poly1305 (RFC 8439)."""
 
-from __future__ import annotations
-
 import json
 import unicodedata
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A folder of passphrase-encrypted JSON documents, one per file, that holds a voter's or trustee's secrets."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ After a crash, the trustee therefore returns or recomputes the decryption of the
 different one.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

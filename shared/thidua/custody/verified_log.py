@@ -1,7 +1,5 @@
 """Log access for voters and trustees, which verifies an archive against a trust policy and authenticates each entry."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any, Final

@@ -6,8 +6,6 @@ anybody could then read the vote. A challenged vote must therefore never be cast
 challenged. The journal records which of the two applies before either is done.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace

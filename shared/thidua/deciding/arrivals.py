@@ -9,8 +9,6 @@ that are at least a week ahead and that follow a gap of at least a week. It also
 before the last arrival that preceded that gap.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from copy import copy
 from typing import Any, Final, Self

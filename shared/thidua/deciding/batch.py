@@ -5,8 +5,6 @@ Processing is deterministic, including the service's Ed25519 signatures: the sam
 same entries in every replica and every replay.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime

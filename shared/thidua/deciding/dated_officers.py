@@ -5,8 +5,6 @@ The stored state knows neither. Because the views are derived from its steps, th
 withdrawal.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container
 from datetime import date

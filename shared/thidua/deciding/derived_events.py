@@ -4,8 +4,6 @@ Serialisation of the events that a service generates itself.
 It is deterministic, so that every replica and every replay of the log produces the same bytes.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import uuid

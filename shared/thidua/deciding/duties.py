@@ -1,7 +1,5 @@
 """A publisher's tasks and available actions across all services and years, ordered by deadline."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from datetime import date, datetime, timedelta
 from typing import Any, Final

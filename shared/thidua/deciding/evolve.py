@@ -4,8 +4,6 @@ Functions that apply recorded events to the state shared by all services: regist
 ``HANDLED_EVENT_TYPES`` lists the event types handled here; any other type leaves both unchanged.
 """
 
-from __future__ import annotations
-
 from typing import Final, get_args
 
 from thidua.contracts import Event, EventData

@@ -1,7 +1,5 @@
 """A faster version of ``dataclasses.replace`` (about five times) for frozen dataclasses that are updated often."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import MISSING, fields
 from functools import cache

@@ -8,8 +8,6 @@ A fixed rule validates them: exactly these types in this order, each key with a 
 verifier obtains the root key from an independent source.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass

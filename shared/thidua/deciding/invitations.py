@@ -1,7 +1,5 @@
 """Functions that apply events about key invitations to an authority's registry."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from thidua.deciding.frozen import replace

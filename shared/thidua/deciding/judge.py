@@ -4,8 +4,6 @@ The interface that each service's decision rules implement, and the types of the
 The rules, called a judge, accept or refuse events and have no side effects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime

@@ -7,8 +7,6 @@ therefore needs a new version, which the authority that initialised the log acti
 version in force at its position.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The unit whose secretary holds a key of an authority, now and earlier. A new key inherits this from the key that it came from."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from datetime import datetime
 from typing import Final, Protocol

@@ -1,7 +1,5 @@
 """The rule that an event which waited, as in an outbox, does not replace a value that was signed after it."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.clock import format_ms, to_ms

@@ -1,7 +1,5 @@
 """Rejection, without a log entry, of events that pass the rules but would be harmful or have no effect."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.clock import format_ms, to_ms

@@ -5,8 +5,6 @@ It holds the current state, the log position of each subject's last event, the c
 key, and the event ids already used.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field

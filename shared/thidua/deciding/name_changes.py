@@ -1,7 +1,5 @@
 """The names that units and titles have given up. Results are decided about codes, but readers see only names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from typing import NamedTuple

@@ -5,8 +5,6 @@ A service lists candidate events with complete data, and its judge decides which
 Pages, reminders and commands use this module to show a user what to do next.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime

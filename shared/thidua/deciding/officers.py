@@ -5,8 +5,6 @@ There are two questions: who was elected or appointed for the year, and who may 
 may be last year's chair, or a deputy in the place of a chair that has merged.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import Final, Literal

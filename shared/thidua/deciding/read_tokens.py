@@ -1,7 +1,5 @@
 """The data that an authority's registry keeps about a read-only access token."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The state needed to enter events on units' behalf: who has permission in a cycle, and who submitted each piece of data."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache

@@ -5,8 +5,6 @@ Every service computes the same :class:`Registry` (one per authority) and :class
 the log, so roles are checked the same way everywhere.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta

@@ -1,7 +1,5 @@
 """Functions that undo a registry event, by removing the withdrawn or corrected item from an authority's registry."""
 
-from __future__ import annotations
-
 from functools import reduce
 
 from thidua.contracts import pledges as p

@@ -1,7 +1,5 @@
 """The names that mark an authority's key as one that the server's operator holds."""
 
-from __future__ import annotations
-
 import re
 
 

@@ -6,8 +6,6 @@ changes are described in :mod:`thidua.deciding.judge_versions`, and an event typ
 Never change a value, because the entries of existing logs were decided with it.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 SECRET_VALUES_NEVER_STORED_SINCE: Final = 2

@@ -1,7 +1,5 @@
 """The name under which a deciding service's key is registered, and the two reasons why it may be unable to sign."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from thidua.contracts.units import KeyRegisteredV2

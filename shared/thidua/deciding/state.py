@@ -1,7 +1,5 @@
 """A service's state, computed from recorded events, and the read-only views of it that the decision rules use."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Mapping
 from functools import cache, lru_cache
 from types import MappingProxyType

@@ -4,8 +4,6 @@ The date and origin of each step of a year that is in force, and the order that 
 The state is kept under every judge version, because version 4 can be activated in the middle of a year.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date, datetime
 from typing import Final, NamedTuple

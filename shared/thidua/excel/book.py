@@ -1,7 +1,5 @@
 """Reading of a spreadsheet file in any supported format: .xlsx, .xls, .ods or delimited text."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import dataclass
 

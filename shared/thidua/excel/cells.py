@@ -1,7 +1,5 @@
 """Parsing of user-typed spreadsheet cells into exact values, with located errors for invalid input."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from dataclasses import dataclass

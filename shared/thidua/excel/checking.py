@@ -1,7 +1,5 @@
 """Validation of a filled-in workbook, which returns its events if it is valid and otherwise only its errors."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

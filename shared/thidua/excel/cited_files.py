@@ -1,7 +1,5 @@
 """The upload of the files that an imported event cites, before that event is queued."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Column definitions for spreadsheet forms, their cell parsers and their drop-down lists."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping

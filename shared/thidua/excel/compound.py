@@ -5,8 +5,6 @@ See [MS-CFB] 2.1 to 2.6. A file within the size limit needs only the allocation 
 lists, so no sector chain can be longer than that table.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator
 from typing import Final

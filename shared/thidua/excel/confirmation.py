@@ -1,7 +1,5 @@
 """Display of parsed cell values for the user to confirm before signing: ``82,5 %``, ``ngày 5 tháng 12 năm 2020``."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from typing import Any

@@ -5,8 +5,6 @@ Workbook libraries trust the sizes and positions that a file declares. This modu
 part within limits, and passes on only the sanitised copy. The parts are defined in ECMA-376 parts 1 and 2.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

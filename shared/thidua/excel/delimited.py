@@ -5,8 +5,6 @@ Such a file does not declare its delimiter, so the reader picks the one that yie
 form.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Lookup of the evidence files that a workbook names, to determine their size and hash."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import unicodedata

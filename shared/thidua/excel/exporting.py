@@ -1,7 +1,5 @@
 """Export of recorded events to the spreadsheet form they were imported from, verified by reading the result back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from thidua.errors import RejectError

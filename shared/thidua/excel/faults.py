@@ -1,7 +1,5 @@
 """Workbook validation errors: their codes, their Vietnamese and English messages, and their locations."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """What is in force in a year at a site, read from its feed."""
 
-from __future__ import annotations
-
 import json
 from typing import Final
 from urllib.parse import urlencode

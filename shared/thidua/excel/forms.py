@@ -1,7 +1,5 @@
 """Definitions of the spreadsheet forms: their columns, and how rows are grouped into events and events split into rows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from decimal import Decimal

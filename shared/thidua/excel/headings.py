@@ -1,7 +1,5 @@
 """Detection of a form's heading row on a sheet, the position of each column, and columns that are not part of the form."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

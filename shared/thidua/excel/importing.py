@@ -1,7 +1,5 @@
 """Sequential submission of a validated workbook's events, with the outcome of each."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final, Protocol

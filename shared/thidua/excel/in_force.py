@@ -1,7 +1,5 @@
 """The submissions of a year that are in force, which an export shows and with which an import compares its rows."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from thidua.contracts import pledges as p

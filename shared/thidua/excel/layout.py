@@ -1,7 +1,5 @@
 """Detection of the rows that users add below a spreadsheet table: totals, notes and a signature block."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable

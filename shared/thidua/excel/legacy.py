@@ -6,8 +6,6 @@ displayed as Vietnamese. It is detected when its words are valid Vietnamese syll
 Sources: TCVN 5712:1993 (VN3) and the published table of the VNI fonts for Windows.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from dataclasses import dataclass

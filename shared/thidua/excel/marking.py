@@ -1,7 +1,5 @@
 """Annotation of a user's workbook with an error column (“Lỗi”) and an error list; openpyxl preserves its formatting."""
 
-from __future__ import annotations
-
 import io
 import re
 import threading

@@ -6,8 +6,6 @@ the cell is reported as ambiguous. Elements and attributes are defined in OASIS 
 chapters 6, 9 and 19.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import datetime, time
 from itertools import product

@@ -5,8 +5,6 @@ Formatting a whole column, or pasting between workbooks for years, leaves thousa
 styles. The elements are defined in ECMA-376 part 1, sections 18.3 and 18.8.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import islice
 from typing import Final

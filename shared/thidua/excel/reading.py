@@ -1,7 +1,5 @@
 """Parsing of one sheet of a form into records (the rows of one event each) and cell-level errors."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """Conversion between spreadsheet rows and event data, and validation across the rows that make up one event."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from decimal import Decimal

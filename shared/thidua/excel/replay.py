@@ -1,7 +1,5 @@
 """A year's rules and members, replayed from a file of events with the judges' own functions."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ The rules of a cluster's year that are needed to generate and validate a workboo
 They are collected from events and stored in the workbook.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from decimal import Decimal

@@ -6,8 +6,6 @@ a small file can consume a lot of memory. The scan limits the last cell's positi
 text and the merged areas.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """A format-independent representation of one sheet of a spreadsheet file."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 

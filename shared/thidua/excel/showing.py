@@ -1,7 +1,5 @@
 """Rendering of numbers and dates as a cell's format displays them; for example, 0.82 in the format ``0%`` is 82%."""
 
-from __future__ import annotations
-
 import re
 from datetime import date, datetime, time
 from decimal import ROUND_HALF_UP, Decimal

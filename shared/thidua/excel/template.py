@@ -1,7 +1,5 @@
 """Deterministic generation of workbooks with XlsxWriter: blank forms, and forms filled with recorded events."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Normalisation of Vietnamese names for comparison, ignoring case, tone mark placement and common abbreviations."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from typing import Final

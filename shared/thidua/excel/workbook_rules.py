@@ -4,8 +4,6 @@ Selection of the rules with which to read a workbook.
 They come from the workbook's hidden sheet or, if it has none, from the form and cycle named in its title.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final, TypeAlias
 

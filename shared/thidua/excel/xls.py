@@ -6,8 +6,6 @@ The scan enforces size limits, notes the formula cells, and leaves only cells an
 hyperlink that covers a whole sheet would take gigabytes. The records are defined in [MS-XLS] 2.3 and 2.4.
 """
 
-from __future__ import annotations
-
 import io
 import struct
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The cell comments of an .xls sheet, which [MS-XLS] 2.4 spreads over its Obj, TxO, Continue and Note records."""
 
-from __future__ import annotations
-
 import struct
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Detection, from its tokens ([MS-XLS] 2.5.198), of whether a formula in an .xls file can only produce a number."""
 
-from __future__ import annotations
-
 from typing import Final
 
 _ARITHMETIC: Final = range(0x03, 0x08)

@@ -1,7 +1,5 @@
 """A signed decision together with its frozen sheet, and the recognition of one person in several sheets."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Mapping
 from contextlib import suppress

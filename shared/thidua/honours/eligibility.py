@@ -1,7 +1,5 @@
 """The test of one record against the conditions of one title."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import IntEnum
 from itertools import groupby

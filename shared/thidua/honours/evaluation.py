@@ -1,7 +1,5 @@
 """The evaluation of a year: who is eligible for each title, and who gets it after the votes, the quota and the head's choices."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -5,8 +5,6 @@ A row's hash is the RFC 6962 leaf hash of its cells from the code to the salt, j
 only the Merkle root of the hashes. Clearing a row's other cells erases the person and keeps that root.
 """
 
-from __future__ import annotations
-
 import hmac
 import re
 from base64 import urlsafe_b64decode

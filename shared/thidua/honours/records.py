@@ -1,7 +1,5 @@
 """What an office knows about one person or division. Records are personal data: they are never stored or logged."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Final, Literal, get_args
 

@@ -4,8 +4,6 @@ Log entries: the exact bytes stored at one log position, whose hash is a leaf of
 An entry is written once and never serialised again; all of its fields are read from those bytes.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import string

@@ -1,7 +1,5 @@
 """The interface for reading and writing the event log, implemented for Redis and, for tests, in memory."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, Literal, NamedTuple, Protocol

@@ -4,8 +4,6 @@ The Redis key names of one log partition, and the ordering of stream ids.
 All names share the partition's hash tag, so that one Lua script can access them all.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

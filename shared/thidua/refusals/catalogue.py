@@ -5,8 +5,6 @@ Codes are part of the protocol and never change. The decision rules return only 
 (facts). The messages are rendered here when a refusal is reported, so rewording one never changes a log.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

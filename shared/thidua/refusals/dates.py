@@ -1,7 +1,5 @@
 """Formatting of the dates and times in refusal messages, in the style of Vietnamese official documents."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import date, datetime, timedelta, timezone

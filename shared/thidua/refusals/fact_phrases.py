@@ -6,8 +6,6 @@ Each phrase is defined once, here. Code that refuses input puts the phrase, such
 recognises the phrase and translates it for display.
 """
 
-from __future__ import annotations
-
 import re
 from enum import StrEnum, unique
 from typing import Final, Self

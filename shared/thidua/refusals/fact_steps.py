@@ -6,8 +6,6 @@ details (facts) and to translate them. Never remove a row or change its first te
 stored in logs. The names of event types come from :mod:`thidua.words.events`.
 """
 
-from __future__ import annotations
-
 from enum import unique
 from typing import Final
 

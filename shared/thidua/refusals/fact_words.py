@@ -10,8 +10,6 @@ A text is translated only if all of it matches a known phrase, so untrusted inpu
 Names, which refusals put in quotation marks, are never translated.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable

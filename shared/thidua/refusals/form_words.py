@@ -1,7 +1,5 @@
 """Messages for schema validation errors, built from field paths and error types because the log stores nothing else."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Canonical base64url without padding, in which each byte string has exactly one encoding."""
 
-from __future__ import annotations
-
 from binascii import b2a_base64
 from collections.abc import Callable
 from typing import Final, cast

@@ -6,8 +6,6 @@ registered key proves who signed the payload. The algorithm always comes from th
 message.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Private and public keys of the four algorithms an event may be signed with."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Strict, unambiguous JSON parsing: UTF-8 only, no duplicate keys, integers only, and bounded depth."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator

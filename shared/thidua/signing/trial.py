@@ -1,7 +1,5 @@
 """The signed form of an event that is only tried."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.signing.jws import header_of, parse_jws

@@ -1,7 +1,5 @@
 """The client for a program's own unit tests."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 import weakref

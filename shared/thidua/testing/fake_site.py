@@ -1,7 +1,5 @@
 """An in-memory stand-in for a site, which speaks its HTTP API and applies none of a year's rules."""
 
-from __future__ import annotations
-
 import io
 import json
 import threading

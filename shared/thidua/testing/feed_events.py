@@ -1,7 +1,5 @@
 """Events as the feed delivers them, for tests that have no server."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

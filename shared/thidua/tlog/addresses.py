@@ -1,7 +1,5 @@
 """Reading archive files by path, so that every path ever published still resolves after the archive is compacted."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """Archive errors: failed verification and unreadable files."""
 
-from __future__ import annotations
-
 from thidua.errors import RejectError, RetryError, StopError
 from thidua.language import both, concat
 

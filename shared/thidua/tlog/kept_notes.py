@@ -5,8 +5,6 @@ Each note belongs to one log position and starts as its own file. Older notes ar
 a ``.tar.gz`` of the unchanged files under their original names, so any ``tar`` can restore them.
 """
 
-from __future__ import annotations
-
 import re
 import tarfile
 import zlib

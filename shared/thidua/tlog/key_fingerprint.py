@@ -5,8 +5,6 @@ With the fingerprint, a verifier can take both keys from an untrusted archive. I
 which change over time. ``shared/verifiers/core/policy.mjs`` implements the same format.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

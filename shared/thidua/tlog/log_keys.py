@@ -4,8 +4,6 @@ The list of a log's checkpoint keys, oldest first, which exists once the first k
 Nobody signs the list. It only offers keys to compare with a fingerprint on paper, and hints that a newer paper exists.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import takewhile

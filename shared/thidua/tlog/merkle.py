@@ -1,7 +1,5 @@
 """The Merkle tree of log entries (RFC 6962 section 2.1), with inclusion and consistency proofs (RFC 9162 section 2.1)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 from typing import Final

@@ -5,8 +5,6 @@ A checkpoint (C2SP tlog-checkpoint) is a text followed by signature lines, calle
 Independent servers, called witnesses, add their own signatures to it (tlog-cosignature).
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import re

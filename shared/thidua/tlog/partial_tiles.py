@@ -5,8 +5,6 @@ Once a tile is full, its earlier partial versions are deleted, and requests for 
 tile. Without deletion, an archive that grows one entry at a time would store each entry about 128 times.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -5,8 +5,6 @@ It names the log's own key, the independent co-signers (witnesses) and how many 
 holds the root key, from which all keys that sign events get their authority.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -6,8 +6,6 @@ Each line is ``<name>-<version> <sha256>``. Notes written before read models had
 note's versions with the known versions of each release.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Inclusion proof files for single log entries (C2SP tlog-proof)."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The releases that publish the same read models, and which published figures therefore cannot tell apart."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from importlib.resources import files

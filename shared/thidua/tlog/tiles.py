@@ -1,7 +1,5 @@
 """The archive's file layout (C2SP tlog-tiles), and the Merkle roots and proofs computed from it."""
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterable, Iterator

@@ -5,8 +5,6 @@ The witness writes the last signed size and Merkle root of each log to disk befo
 sign a conflicting history. The protocol is C2SP tlog-witness.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

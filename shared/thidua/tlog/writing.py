@@ -1,7 +1,5 @@
 """Atomic, durable writing of an archive's immutable files, which reach the disk before anything refers to them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

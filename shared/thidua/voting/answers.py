@@ -1,7 +1,5 @@
 """An encrypted answer to one question, with proofs that it obeys the question's limits (Belenios specification 4.11, 4.12)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any

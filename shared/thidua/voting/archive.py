@@ -1,7 +1,5 @@
 """Deterministic writing and strict parsing of a Belenios election archive (``.bel`` file)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final, Literal

@@ -1,7 +1,5 @@
 """Modular exponentiation with gmpy2 if it is installed, or in pure Python with identical results."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """An encrypted vote (a Belenios ballot), signed with the voter's credential (Belenios specification 4.13 to 4.15)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final

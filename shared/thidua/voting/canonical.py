@@ -1,7 +1,5 @@
 """Strict parsing and writing of canonical JSON, decimal numbers and hashes (Belenios 2.0 specification 4.1, 4.2, 4.15)."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from collections.abc import Sequence

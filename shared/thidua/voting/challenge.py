@@ -1,7 +1,5 @@
 """Cast-or-challenge verification: a prepared vote is either cast, or audited on another device and discarded."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Parallel verification of encrypted votes in multiple processes."""
 
-from __future__ import annotations
-
 import multiprocessing
 from collections.abc import Sequence
 from concurrent.futures import ProcessPoolExecutor

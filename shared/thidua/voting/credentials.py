@@ -1,7 +1,5 @@
 """Voting credentials, which the voter's own client generates (Belenios specification 2.0, section 4.8)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from hashlib import pbkdf2_hmac
 from typing import Final

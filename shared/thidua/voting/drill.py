@@ -1,7 +1,5 @@
 """The decryption drill, in which each trustee decrypts a test value before voting opens to prove it has its key share."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from thidua.refusals.fact_phrases import Shape

@@ -4,8 +4,6 @@ An election's parameters, their exact JSON text, and the hash of that text (the 
 Every proof and signature includes the hash, so it is valid for this election only.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final

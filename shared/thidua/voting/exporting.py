@@ -1,7 +1,5 @@
 """Export of a log's secret ballots as Belenios ``.bel`` archives; the same log always gives the same bytes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The exception for a secret ballot record that is malformed, has an invalid proof or is out of order."""
 
-from __future__ import annotations
-
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.refusals.fact_words import expectation

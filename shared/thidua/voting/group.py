@@ -1,7 +1,5 @@
 """The cryptographic group BELENIOS-2048, which all secret ballots use (Belenios specification 2.0, section 5)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache

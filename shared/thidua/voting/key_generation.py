@@ -1,7 +1,5 @@
 """One trustee's computations in Pedersen's k-of-n distributed key generation (Belenios specification 4.6)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final

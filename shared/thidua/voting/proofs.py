@@ -1,7 +1,5 @@
 """ElGamal encryption and zero-knowledge proofs: knowledge of an exponent, and truth of one of several statements."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

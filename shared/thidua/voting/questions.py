@@ -1,7 +1,5 @@
 """Types of ballot question: agree, disagree or abstain per nominee; choose at most k; elect a chair and deputy."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final, TypeAlias

@@ -1,7 +1,5 @@
 """Verification of each round's messages in distributed key generation, and assembly of the resulting trustees record."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

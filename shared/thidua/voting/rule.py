@@ -1,7 +1,5 @@
 """The decision rule embedded in an election's text, so that votes are valid only under that rule."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final, Literal, cast
 

@@ -6,8 +6,6 @@ share. An attacker who could break that group could already break the election's
 carries a share authenticates its sender.
 """
 
-from __future__ import annotations
-
 from base64 import b64decode, b64encode
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """Construction of a secret ballot's election from logged data: its questions, decision rule and extension fields."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final

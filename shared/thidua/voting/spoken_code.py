@@ -4,8 +4,6 @@ The code that trustees read to each other: the first 100 bits of an election's f
 ``services/portal/features/secret_ballots/static/spoken_code.js`` implements the same format.
 """
 
-from __future__ import annotations
-
 from base64 import b32encode, b64decode
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Homomorphic tallying of encrypted votes and threshold decryption of the result (Belenios specification 4.16 to 4.19)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeAlias

@@ -1,7 +1,5 @@
 """The public record of an election's trustees: single keys and k-of-n groups (Belenios specification 4.5, 4.6)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final, TypeAlias

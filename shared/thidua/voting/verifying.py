@@ -11,8 +11,6 @@ Verification of an election archive, with all checks of `belenios-tool election 
 In addition, no vote may appear twice, and rebuilding the archive from its texts must give identical bytes.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any, Final

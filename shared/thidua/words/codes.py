@@ -1,7 +1,5 @@
 """Vietnamese and English labels for the codes used in event contracts and read models."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 

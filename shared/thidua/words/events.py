@@ -1,7 +1,5 @@
 """The display name of each event type and its timeline sentence in Vietnamese and English."""
 
-from __future__ import annotations
-
 import string
 from typing import Final, NamedTuple
 

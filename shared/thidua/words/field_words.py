@@ -1,7 +1,5 @@
 """The description of a form field, which event types and the table of common fields both use."""
 
-from __future__ import annotations
-
 from typing import Final, Literal, NamedTuple
 
 Known = Literal[

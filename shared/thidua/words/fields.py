@@ -1,7 +1,5 @@
 """Form labels, help texts and choice lists for the fields of each event type."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.contracts.declared import ABOUT, BY_WORD

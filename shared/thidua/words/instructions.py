@@ -1,7 +1,5 @@
 """The instruction for publishing an event. Vietnamese names are instructions already, but English ones are in the past tense."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.words.events import event_name

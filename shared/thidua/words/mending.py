@@ -1,7 +1,5 @@
 """Notes shown on each form that explain whether a signed event can be corrected, and until when."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.contracts.declared import ABOUT, BY_WORD

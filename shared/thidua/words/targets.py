@@ -1,7 +1,5 @@
 """The words that say which years' results count towards a pledge's target."""
 
-from __future__ import annotations
-
 from thidua.language import Bilingual
 
 

@@ -1,7 +1,5 @@
 """Cluster-specific Vietnamese terminology: a *khối* (block), for example, is led by a *Trưởng khối*, not a *Cụm trưởng*."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The conversion between the name of a year, such as *năm học 2025–2026*, and the number under which it is stored."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from datetime import date, timedelta

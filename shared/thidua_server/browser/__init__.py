@@ -1,7 +1,5 @@
 """JavaScript modules shared by all pages for key handling, signing and sending; identical for every visitor."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

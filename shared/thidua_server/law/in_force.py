@@ -6,8 +6,6 @@ the text in force is omitted, and forms ask the user for it. ``sure`` records th
 value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from copy import deepcopy
 from datetime import date

@@ -7,8 +7,6 @@ the wall clock with a monotonic clock reveals such a jump, and no events are adm
 again.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Final

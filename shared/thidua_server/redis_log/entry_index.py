@@ -5,8 +5,6 @@ Every append indexes its own entries. A log created by an earlier release is ind
 starts on it.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final, NamedTuple

@@ -1,7 +1,5 @@
 """The Redis implementation of the event log: three Lua scripts for writing, and methods for reading."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Sequence
 from importlib.resources import files

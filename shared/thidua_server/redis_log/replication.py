@@ -1,7 +1,5 @@
 """Writes that count as done only when a replica has received them."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from redis.asyncio import Redis

@@ -5,8 +5,6 @@ Admissions, wake-ups, restores and renumberings all write the same fields, under
 inbox's counter has reached. Any other entry is stray.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """A unit's way to an award, from its proposal through the dossier and the council to the decision."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date

@@ -1,7 +1,5 @@
 """The rules on who can receive an award and on its reward, which the judge and the readers share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """The checks that every service applies to corrections and withdrawals of events, before its own rules."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.contracts.base import Role

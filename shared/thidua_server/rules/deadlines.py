@@ -1,7 +1,5 @@
 """The rule that every service applies to an event that misses a deadline set by the authority's regulation."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from thidua.deciding.judge import Refused

@@ -1,7 +1,5 @@
 """The sentence with which pages, papers and ``explain`` state a new member's exemption from a report's deadline."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.contracts.base import format_points

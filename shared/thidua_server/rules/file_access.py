@@ -1,7 +1,5 @@
 """The door's rules on whose files belong to a year. The desk asks the same before it offers an upload."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from thidua.deciding.registry import Frame, Registry, cycle_date_range

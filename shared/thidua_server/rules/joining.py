@@ -1,7 +1,5 @@
 """When a unit's duties in a cluster's year begin. The judges, the read models and ``explain`` all use it."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """The rule for revoking a key that has already ended."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from thidua.deciding.rule_versions import ENDED_KEY_REPORTED_SINCE

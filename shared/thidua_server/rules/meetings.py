@@ -4,8 +4,6 @@ The standing of a meeting: whether it is the year-end conference, and when it si
 No event says what a meeting is for. Its kind is derived from what it has done, so it is right for stored logs too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable
 from datetime import date
 from typing import Literal

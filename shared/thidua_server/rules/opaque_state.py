@@ -1,7 +1,5 @@
 """A service's state as other packages hold it: they pass it to that service's queries, and cannot read its fields."""
 
-from __future__ import annotations
-
 lazy from thidua.deciding.state import Folded
 
 

@@ -1,7 +1,5 @@
 """The rules on when a pledge binds and whom a target concerns, which the judge and the readers share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import date
 

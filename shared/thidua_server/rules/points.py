@@ -1,7 +1,5 @@
 """How a unit's points follow from the scores in force. The judge, the read models and ``explain`` all use it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date

@@ -1,7 +1,5 @@
 """The checks that the ballots and pledges services make in the same order, before a topic's rule."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from thidua.deciding import Refused, check_not_merged, check_required_role

@@ -5,8 +5,6 @@ An event that passes these rules is then decided by the ordinary rules of its ty
 published it on the document's date. ``Event.rx`` keeps the real arrival time, on which timers depend.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import re
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The limits of the arrival times that publishers choose in a sandbox."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Final
 

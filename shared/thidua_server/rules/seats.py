@@ -5,8 +5,6 @@ Tasks, pages, papers and mail read a :class:`Seat`, and never an officer's statu
 exhaustively, so that the type check names every place that a new state concerns.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import Final, Literal, NamedTuple, assert_never

@@ -1,7 +1,5 @@
 """The form in which a topic registers its rules with the judge of its service, and the order in which they are called."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeVar

@@ -1,7 +1,5 @@
 """The withdrawals that a service derives when the dispute of a record is upheld, from judge version 4."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import datetime
 from typing import Any, Final

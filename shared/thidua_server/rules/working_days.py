@@ -5,8 +5,6 @@ Published holidays are not working days. A Saturday or Sunday is a working day o
 off (*làm bù*).
 """
 
-from __future__ import annotations
-
 from collections.abc import Container
 from collections.abc import Set as AbstractSet
 from datetime import date, timedelta

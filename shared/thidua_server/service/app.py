@@ -1,7 +1,5 @@
 """The ASGI app of a service that accepts or refuses events: it reads its inbox and the log, runs timers and reports health."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress

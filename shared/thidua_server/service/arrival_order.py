@@ -6,8 +6,6 @@ one server's inbox while later events are recorded through another. A sandbox's 
 each subject, and an event can cause a derived event in another subject.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from copy import deepcopy

@@ -5,8 +5,6 @@ A task's state is computed when the metrics are read, so watching the tasks cost
 ``thidua status`` and the alerts report the tasks that these metrics show as failing or overdue.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -1,7 +1,5 @@
 """A client for a folder in an S3-compatible bucket."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -6,8 +6,6 @@ is unused. A writer uses a name only after it has seen the batch that ends just 
 therefore form a single history without gaps or overlaps, however many writers there are.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import secrets

@@ -6,8 +6,6 @@ failover Redis can be behind the commit point but never differ from it, so addin
 it. See decision 14 in docs/develop/decisions.md.
 """
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

@@ -6,8 +6,6 @@ decoded therefore halts its subscriber, and is not skipped. They are coroutines 
 plain function on another thread.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Self
 

@@ -1,7 +1,5 @@
 """A Redis or Valkey server run as a child process on the loopback address."""
 
-from __future__ import annotations
-
 import errno
 import itertools
 import os

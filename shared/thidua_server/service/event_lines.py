@@ -5,8 +5,6 @@ A line has the event's hash, ID and type, and never its sender or content. A sec
 because the time of one could be matched with the address in a proxy's log.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """The health check and metrics routes of a FastAPI process."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 from fastapi.responses import PlainTextResponse, Response

@@ -5,8 +5,6 @@ A client that does not send its request headers in time is disconnected, and inv
 of response as any other error.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """A uvicorn server with bounded shutdown: the process exits within eight seconds of a stop signal."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

@@ -7,8 +7,6 @@ really processed. ``last_id`` and ``running`` are public attributes of FastStrea
 tests/shared/server/test_stream_reader.py checks this behaviour.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from functools import cached_property, partial

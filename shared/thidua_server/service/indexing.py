@@ -6,8 +6,6 @@ needs. A log that was created by an earlier release or restored from a backup is
 page.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 from typing import Final, NamedTuple
 

@@ -4,8 +4,6 @@ The registration of a service's new key, which goes ahead of the events that wai
 The units service records every registration, its own key's included, so that one must not queue behind them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 

@@ -6,8 +6,6 @@ Personal data and the link between a voter and a choice must never be logged; as
 could contain them are redacted here.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 import sys

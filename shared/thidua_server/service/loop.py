@@ -10,8 +10,6 @@ This stops two services from interfering with each other. The batch is decided a
 have changed this service's state.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

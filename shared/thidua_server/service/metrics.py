@@ -6,8 +6,6 @@ read at scrape time: the log's last position, whether it is open for writing, an
 names are permanent because other people's alerts and dashboards depend on them.
 """
 
-from __future__ import annotations
-
 import shutil
 from collections import Counter as Tally
 from collections.abc import Collection, Iterable, Mapping

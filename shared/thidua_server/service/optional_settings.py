@@ -5,8 +5,6 @@ Every setting that is not listed here stops the process: those of access, limits
 and the witnesses protect the log, so that running without them is worse than not running.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, MutableMapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field

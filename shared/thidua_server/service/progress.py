@@ -5,8 +5,6 @@ Each report is a write that Redis syncs to disk before it does anything else. A 
 appending an entry, so reporting after every entry would delay the entries that follow.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from itertools import count

@@ -4,8 +4,6 @@ On-demand loading of the data that a service does not keep in memory: finished c
 They are read from the log through its index when the service needs them to accept or refuse an event.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import contextmanager

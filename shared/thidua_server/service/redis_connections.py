@@ -4,8 +4,6 @@ Redis connections that report a write to a closed socket as a connection error, 
 uvloop raises ``RuntimeError`` for such a write, and redis-py translates only ``OSError``.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from redis.asyncio.connection import (

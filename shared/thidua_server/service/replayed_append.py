@@ -1,7 +1,5 @@
 """The append request that adds committed entries to a Redis server, derived from the entries alone."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The URL of a Redis primary that is found through Redis Sentinel."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import Any, Final, Self

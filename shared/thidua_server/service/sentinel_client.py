@@ -7,8 +7,6 @@ replaced primary that is still running. The pool here polls every Sentinel inste
 connections when they name another primary.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Iterable

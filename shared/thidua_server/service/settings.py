@@ -1,7 +1,5 @@
 """The settings shared by all services, read from the environment once at start-up."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Annotated, Any, Literal, Self

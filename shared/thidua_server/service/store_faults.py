@@ -1,7 +1,5 @@
 """Classification of Redis and PostgreSQL errors into causes, each with its own fix."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Iterator
 from enum import Enum

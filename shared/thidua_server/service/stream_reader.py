@@ -1,7 +1,5 @@
 """Connections to Redis for the processes that read its streams, and a reader that needs no decorated handler."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Sequence

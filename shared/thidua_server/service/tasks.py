@@ -1,7 +1,5 @@
 """Reliable cancellation of background tasks: a lost cancellation is repeated."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

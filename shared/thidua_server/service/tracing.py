@@ -7,8 +7,6 @@ service and refusal code, but never its sender or content. Without a collector, 
 exporter is loaded. The append script writes the ring buffer in a last step, which may fail.
 """
 
-from __future__ import annotations
-
 import logging
 import threading
 from collections.abc import AsyncIterator, Mapping, Sequence

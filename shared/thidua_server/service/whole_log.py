@@ -1,7 +1,5 @@
 """Access to the complete log for a cold start: trimmed entries come from the archive and the rest from Redis."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from pathlib import Path

@@ -6,8 +6,6 @@ changing, so ``THIDUA_FOREIGN_DEBS`` can name a folder with copies of the files 
 then used offline.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

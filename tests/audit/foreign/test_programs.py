@@ -1,7 +1,5 @@
 """Programs that are not ours verify the sealed year, and refuse it once it was edited."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

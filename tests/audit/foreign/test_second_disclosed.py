@@ -1,7 +1,5 @@
 """Two verifiers that share no code say the same of personal data that was disclosed to an auditor."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime

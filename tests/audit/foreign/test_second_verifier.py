@@ -1,7 +1,5 @@
 """Two verifiers that share no code agree: on the sealed year, on every manipulation and on every mutation of it."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

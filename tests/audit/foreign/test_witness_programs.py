@@ -1,7 +1,5 @@
 """Four ``litewitness`` and three ``thidua witness`` processes cosign one log, and no other under its key."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

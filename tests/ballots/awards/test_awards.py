@@ -1,7 +1,5 @@
 """The ministry's council and decisions: variants Y11, Y13 and Y16."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from typing import Final

@@ -1,7 +1,5 @@
 """What holds for every story of dossiers and decisions, whatever is sent and by whom."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date, timedelta
 from decimal import Decimal

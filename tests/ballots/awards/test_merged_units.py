@@ -1,7 +1,5 @@
 """A unit merges between the vote and the award, or while it holds an office: what was decided stands."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -4,8 +4,6 @@ A test server with the real judges, a door and an archive on loopback, for a con
 The server's simulated clock advances by one second for each event.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Simulated command-line users, each with a separate folder, key and passphrase."""
 
-from __future__ import annotations
-
 import json
 import sys
 from contextlib import chdir, redirect_stderr, redirect_stdout

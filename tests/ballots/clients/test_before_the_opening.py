@@ -1,7 +1,5 @@
 """What happens before a secret ballot opens: passphrases, credentials lost and made anew, keys used again."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from contextlib import chdir

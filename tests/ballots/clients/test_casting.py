@@ -1,7 +1,5 @@
 """A voter at the command line: prepare, test or cast, and find the ballot in the box."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

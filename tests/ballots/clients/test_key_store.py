@@ -1,7 +1,5 @@
 """Voters and trustees whose passphrases the machine's own key store holds: nobody types one, and none lies in a file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A trustee at the command line: what it refuses, and what a killed one does when it comes back."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

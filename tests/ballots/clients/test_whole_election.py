@@ -1,7 +1,5 @@
 """A whole secret ballot as three units and their trustees do it, each with commands at its own machine."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.ballots.clients.house import CYCLE

@@ -1,7 +1,5 @@
 """A test environment of a server and its command-line users, which can resume from a saved stage."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

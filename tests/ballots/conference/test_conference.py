@@ -1,7 +1,5 @@
 """Convened, opened, who is there, accepted scores, closed with its minutes: variants Y1, Y15 and Y17."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.ballots import conference_2020 as conf

@@ -1,7 +1,5 @@
 """What is offered to whoever presides fits those who are there."""
 
-from __future__ import annotations
-
 from tests.ballots.conference_2020 import attended
 from tests.ballots.year_2020 import CHAIR, UNITS
 from tests.support.story import local

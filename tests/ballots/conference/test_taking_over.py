@@ -1,7 +1,5 @@
 """The chair is called away, or its unit ends: who leads the conference, and what a rival could make of it (variant Y17)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

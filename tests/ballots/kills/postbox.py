@@ -1,7 +1,5 @@
 """A proxy in front of the real door that assigns arrival times and injects crashes while events are in flight."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable, Iterator, Mapping

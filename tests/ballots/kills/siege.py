@@ -1,7 +1,5 @@
 """A secret ballot environment of real processes, in which services and two trustees are killed at chosen stages."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Service, store and trustees killed at every stage of a secret ballot: one count of one tally, or void by the rule."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Iterator

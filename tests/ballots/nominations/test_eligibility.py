@@ -1,7 +1,5 @@
 """Who may be considered, and on which events that rests: variant Y9 and the rules on eligibility."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Nominations for titles and offices."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A test server for the voting page, with one ballot and a fake door that checks each vote as the service does."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The voting page's modules in Node.js."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from services.ballots.page.site import static_files

@@ -1,7 +1,5 @@
 """A ballot of the page's script in an archive that INRIA's belenios-tool 2.0 judges."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

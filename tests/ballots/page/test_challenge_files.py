@@ -1,7 +1,5 @@
 """A challenge's file is the same thing from the page and from the command line: each is checked by the other's code."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The page in Chromium: a unit looks for its vote in the box, and says signed that it found it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path

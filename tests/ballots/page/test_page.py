@@ -1,7 +1,5 @@
 """The page in Chromium: a vote is chosen, encrypted, signed and cast as a person would do it."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The seed year's conference votes on the flag by secret ballot, in a members-only installation; one unit does all of its part in Chromium."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """What the page's script makes is what the library makes: the same elections, credentials, ballots and refusals."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """What the page is told of a secret ballot as the log stands: nothing before there is something to vote on."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

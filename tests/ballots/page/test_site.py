@@ -1,7 +1,5 @@
 """What the ballots service gives browsers: files that may load and run nothing from elsewhere, and a tracker as QR."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import json

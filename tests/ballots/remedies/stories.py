@@ -1,7 +1,5 @@
 """Steps that the tests of remedies share, and the read models of a story."""
 
-from __future__ import annotations
-
 from contextlib import contextmanager
 from datetime import timedelta
 from functools import cache

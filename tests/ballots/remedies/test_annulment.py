@@ -1,7 +1,5 @@
 """Only the authority annuls a result, what rests on it is outdated, and the cluster cannot repeat a vote at will."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

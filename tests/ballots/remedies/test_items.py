@@ -1,7 +1,5 @@
 """A withdrawn item leaves no trace in the judge's answers or the read models, and a corrected one replaces the original."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, is_dataclass
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Pages state the rule that was applied to a tie, and list outdated results."""
 
-from __future__ import annotations
-
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import book, question

@@ -1,7 +1,5 @@
 """The wrong results of judge version 2 in ballots and awards, and what version 3 answers instead."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

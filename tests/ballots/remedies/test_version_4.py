@@ -1,7 +1,5 @@
 """The wrong results and dead ends of judge version 3 in ballots and awards, and what version 4 answers instead."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from services.reporting.queries.awards.award_queries import read_awards

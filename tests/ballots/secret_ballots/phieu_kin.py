@@ -4,8 +4,6 @@ Fixtures for a secret ballot at the 2020 conference, up to whichever stage a tes
 The trustee groups are one of two offices of the ministry, and two of three members.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from copy import deepcopy
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Attacks on a secret ballot that the service itself must stop, whatever its clients do; each is refused and named."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

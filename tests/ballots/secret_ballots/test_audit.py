@@ -1,7 +1,5 @@
 """An auditor counts the secret ballots of a log again (V16): what holds, and every lie that is found."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What must stand before a secret ballot opens: its draft, its trustees, their drill, credentials."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.ballots.domain import Cycle

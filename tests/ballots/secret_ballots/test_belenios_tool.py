@@ -1,7 +1,5 @@
 """INRIA's belenios-tool 2.0 counts again what the service has judged: its export at every stage, up to 63 voters."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A secret ballot is offered step by step, though only a voter's own client can make its proofs."""
 
-from __future__ import annotations
-
 from tests.ballots.secret_ballots.phieu_kin import (
     AFTER,
     CLOSES,

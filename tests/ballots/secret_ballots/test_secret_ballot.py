@@ -1,7 +1,5 @@
 """A secret ballot from its draft to its outcome (I1 to I10)."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

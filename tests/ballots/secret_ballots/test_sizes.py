@@ -1,7 +1,5 @@
 """A vote of the longest list that may be drafted passes the door, fits an entry and a bundle of the archive."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 

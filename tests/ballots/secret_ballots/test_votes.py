@@ -1,7 +1,5 @@
 """Encrypted votes: what is refused, and what never happens whatever is sent (I1, I7, I8)."""
 
-from __future__ import annotations
-
 import json
 from copy import deepcopy
 from functools import cache

@@ -1,7 +1,5 @@
 """Hypothesis strategies for whole conferences: ballots that reach an outcome, interleaved with arbitrary events."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 from typing import Final
 

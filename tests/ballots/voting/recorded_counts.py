@@ -1,7 +1,5 @@
 """Votes that are recorded from their finished count."""
 
-from __future__ import annotations
-
 from tests.ballots import conference_2020 as conf
 from tests.ballots.year_2020 import CHAIR, UNITS, accept
 from thidua.contracts import ballots as b

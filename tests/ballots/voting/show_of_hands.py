@@ -1,7 +1,5 @@
 """A roll call in which the presiding unit records hands."""
 
-from __future__ import annotations
-
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import (

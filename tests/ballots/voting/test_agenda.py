@@ -1,7 +1,5 @@
 """The agenda says, for each title or office, which ballots were held and what may follow."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.ballots.queries import YearEndState

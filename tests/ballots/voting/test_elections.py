@@ -1,7 +1,5 @@
 """Electing next year's chair and deputy (*Cụm trưởng, Cụm phó*), and anew when one is not recognised: variant Y12."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A show of hands: recorded by who presides where the rulebook allows, and never over a member's own vote."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.ballots.domain import Cycle

@@ -1,7 +1,5 @@
 """What holds for every vote, whatever is sent and by whom: the invariants of the domain that concern ballots."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hypothesis import event as note

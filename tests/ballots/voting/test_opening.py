@@ -1,7 +1,5 @@
 """Putting a matter to the vote: who may, in which form, about whom, and what is frozen with it."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

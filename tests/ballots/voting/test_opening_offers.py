@@ -1,7 +1,5 @@
 """Which ballots an officer is offered, with which nominees, and which of them are tasks."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

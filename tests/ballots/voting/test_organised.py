@@ -1,7 +1,5 @@
 """How a cluster is organised is data: several deputies, officers without a vote, titles without a ballot."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """What a ballot decides: thresholds, bases, forms, places, ties, further rounds and empty places: variants Y6, Y7."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

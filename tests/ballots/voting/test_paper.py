@@ -1,7 +1,5 @@
 """Paper ballots: slips, the box, two counts, signatures; rules P1 to P9, variants Y2 to Y5."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.ballots.domain import Cycle

@@ -1,7 +1,5 @@
 """Votes that are recorded from their finished count pass the same rules as those held step by step."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.reporting.projections.conference.conferences import list_conferences

@@ -1,7 +1,5 @@
 """Roll calls: one counted vote per member, corrections, written opinions, extension and closing: variants Y2, Y3."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.ballots.domain import Cycle

@@ -1,7 +1,5 @@
 """What votes and ranking leave equal: nobody passes by its code, and the conference's decision is recorded."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

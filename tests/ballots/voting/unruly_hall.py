@@ -1,7 +1,5 @@
 """A roll call during which the chair and the deputy send any of their events, and a model of what must hold in it."""
 
-from __future__ import annotations
-
 import json
 from datetime import timedelta
 from functools import cache

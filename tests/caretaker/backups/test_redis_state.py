@@ -1,7 +1,5 @@
 """What Redis keeps beyond the archive comes back as it was: nobody's place, receipt or arrival is another afterwards."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from typing import Any

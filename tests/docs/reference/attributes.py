@@ -1,7 +1,5 @@
 """The docstrings of a class's attributes, which Python does not keep."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from itertools import pairwise

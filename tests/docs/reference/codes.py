@@ -1,7 +1,5 @@
 """The references of the numbered and named things: refusals, exit codes, checks and judge versions."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The reference of the commands, from the declarations that their ``--help`` prints."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Final

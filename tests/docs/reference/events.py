@@ -1,7 +1,5 @@
 """The reference of the event types: an index, and a page for each deciding service."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """The Markdown that the generated pages share."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Iterable, Sequence

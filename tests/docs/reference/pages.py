@@ -1,7 +1,5 @@
 """The manual's generated pages; ``make golden`` writes them."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Final
 

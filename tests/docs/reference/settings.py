@@ -1,7 +1,5 @@
 """The reference of the settings that their classes describe."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """Small sample files of each type, including some that the door must reject."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from zipfile import ZipInfo

@@ -1,7 +1,5 @@
 """A test client that uploads evidence over raw HTTP, setting each tus header explicitly."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass
 from typing import Any

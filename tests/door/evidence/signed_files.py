@@ -1,7 +1,5 @@
 """PDFs signed with test-only keys and certificates."""
 
-from __future__ import annotations
-
 import io
 import warnings
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """What the store holds is said in the log: once for each unit's file, whatever is killed or stopped in between."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """A file is what its bytes are, and its name must say the same."""
 
-from __future__ import annotations
-
 import struct
 import unicodedata
 from pathlib import Path

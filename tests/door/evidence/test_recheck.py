@@ -1,7 +1,5 @@
 """The log records each signature's separate results, and a newer verdict when the operator asks for one."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 

@@ -1,7 +1,5 @@
 """A file is kept only when the scanner calls it clean; a scanner that gives no verdict makes it wait."""
 
-from __future__ import annotations
-
 import socket
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """Digital signatures inside files: what is said of each, and to whom it is said."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """From the spool into the store: what a kill leaves behind is finished, and no file waits for another."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 from pathlib import Path

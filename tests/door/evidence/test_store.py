@@ -1,7 +1,5 @@
 """What a store of evidence promises, whichever holds it: a folder, or a bucket over the S3 protocol."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Uploads at the door: gone on with, held against their hash and type, and refused by name."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import hashlib

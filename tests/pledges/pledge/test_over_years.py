@@ -1,7 +1,5 @@
 """A pledge over several years: signed once, in force in each of them, with results of its own every year."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

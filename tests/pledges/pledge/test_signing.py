@@ -1,7 +1,5 @@
 """From the draft to the concluded pledge: who drafts, when it is opened, who signs, once."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

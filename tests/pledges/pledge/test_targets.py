@@ -1,7 +1,5 @@
 """After the signing: sent to the authority in time, targets revised with everyone's notice, results."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

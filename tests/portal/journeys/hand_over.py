@@ -4,8 +4,6 @@ From a closed conference until the new chair has recorded a paper report in her 
 Each function takes the pages of people who are signed in, and returns each person's clicks and signatures.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The files that a cluster's secretary has at hand: a unit list, a scoring table and a consolidated sheet. All are invented."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from tests.portal.support.table_files import ACROSS, DOWN, SIGNATURES, docx, xlsx

@@ -1,7 +1,5 @@
 """A simulated desk user who opens a key file, finds a task, fills in its form and signs, using only visible controls."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """A scenario played up to a chosen line and continued in browsers, in one process with the real judges."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """One question voted on slips of paper and by call, each in browsers: the votes are the same, and so is the outcome."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime, timedelta
 from pathlib import Path

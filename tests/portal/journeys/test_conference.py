@@ -1,7 +1,5 @@
 """A short year's conference in the browser: the chair is away, the deputy's unit has merged, and two units are equal to the last."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The authority reopens scoring, and the chair corrects mistyped minus points."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from playwright.sync_api import expect

@@ -1,7 +1,5 @@
 """A report that a clerk prepares and the head signs, each with a browser and a key of their own; it goes back once."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace

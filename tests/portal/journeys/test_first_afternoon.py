@@ -4,8 +4,6 @@ One secretary enters last year into an empty ``thidua serve``, from the office's
 Set ``THIDUA_SCREENSHOTS`` to a folder to save a picture of each screen.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

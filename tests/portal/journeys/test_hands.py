@@ -1,7 +1,5 @@
 """A conference of seven with one absent votes by a show of hands; the secretary and a member each mend a mistake."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The largest grid of scores, pasted at one computer and signed at another, on a real ``thidua serve``."""
 
-from __future__ import annotations
-
 import json
 
 import httpx

@@ -1,7 +1,5 @@
 """A unit merges in the middle of its work: whoever takes over finds that work on its own desk, and does it there."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime, timedelta
 from pathlib import Path

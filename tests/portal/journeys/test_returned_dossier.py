@@ -1,7 +1,5 @@
 """An officer returns a dossier that lacks a paper, and decides about all units once it is complete."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """A short second year, begun from the first: its chair is away, the deputy presides, and two units are equal to the last."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime, timedelta
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A clerk takes her office's workbook to two signed decisions and certificates, on a real ``thidua serve`` that keeps no name."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

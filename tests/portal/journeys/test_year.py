@@ -4,8 +4,6 @@ The seed year with a browser on each desk: each kind of event, the authority's t
 The scenario's player says the rest. The outcome is the seed year's own, and the log verifies.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

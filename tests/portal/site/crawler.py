@@ -1,7 +1,5 @@
 """A crawler that follows a site's links."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from typing import Final

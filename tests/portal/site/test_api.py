@@ -1,7 +1,5 @@
 """The JSON API on the year 2020: every resource, its schema, and what is not there."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

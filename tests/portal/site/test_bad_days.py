@@ -1,7 +1,5 @@
 """Days on which something goes wrong at a desk: nothing is lost, said twice or said by another office, and the page says what to do."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Final

@@ -1,7 +1,5 @@
 """A department's year in Chromium, by visible controls alone: what is to be done, a form, its trial, the signature, the receipt."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The desk without a browser: what is asked, what is answered, what is ready to be signed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 

@@ -1,7 +1,5 @@
 """Somebody without a mouse signs the pledge: Tab, Space, Enter and typing, with the focus in sight all the way."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

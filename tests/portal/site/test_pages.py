@@ -1,7 +1,5 @@
 """The pages of the year 2020: linked, in words, readable by everybody, and calm about nonsense."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import re

@@ -1,7 +1,5 @@
 """Each kind of screen in the seed year, opened when its turn has come, as axe-core judges it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

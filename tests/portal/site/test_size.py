@@ -1,7 +1,5 @@
 """However many units a cluster has, no screen of the desk is heavy: with all that it loads, compressed as the site's proxy does it."""
 
-from __future__ import annotations
-
 import gzip
 import re
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Pages tell how things stand now: who holds a flag, what a dossier lacks, that a year is over."""
 
-from __future__ import annotations
-
 from datetime import date
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The seed year filled in on the desk: whatever somebody said in it can be said by a form, and comes out as it was."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path

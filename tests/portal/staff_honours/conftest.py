@@ -1,7 +1,5 @@
 """A department with its rules, its clerk and an auditor."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.portal.features.workspace.office import cluster_events, new_cluster

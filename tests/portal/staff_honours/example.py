@@ -1,7 +1,5 @@
 """One department's year: its rules, its workbook in its own layout, and a clerk who works on it over HTTP."""
 
-from __future__ import annotations
-
 import html
 import io
 import json

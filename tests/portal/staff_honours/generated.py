@@ -1,7 +1,5 @@
 """Random records of an office."""
 
-from __future__ import annotations
-
 from typing import get_args
 
 from thidua.contracts.topics.honours import Appraisal, Reach

@@ -1,7 +1,5 @@
 """What clerks write in words is read with its year and its level, or is highlighted with a guess that gives nothing."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

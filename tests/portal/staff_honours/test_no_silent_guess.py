@@ -1,7 +1,5 @@
 """Nothing that can give a title is guessed, and the cells with one cause share one question."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

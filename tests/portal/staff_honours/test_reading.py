@@ -1,7 +1,5 @@
 """Offices' own staff workbooks are read exactly or asked about, and ours reads back as it was written."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from random import Random
 

@@ -1,7 +1,5 @@
 """The review page shows each guess about a staff workbook, and the user can overrule all of them."""
 
-from __future__ import annotations
-
 import io
 import re
 

@@ -1,7 +1,5 @@
 """Several decisions of one year add up, and each is corrected or withdrawn alone."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

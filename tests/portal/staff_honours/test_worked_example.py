@@ -1,7 +1,5 @@
 """A department's year from its workbook to the signed decision, its audit, and the next year."""
 
-from __future__ import annotations
-
 import html
 import io
 import json

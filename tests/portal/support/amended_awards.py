@@ -1,7 +1,5 @@
 """The year 2020 with every kind of change to its awards, and the start of a second year."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from tests.ballots.commendation_events import DECIDED, RESCUE

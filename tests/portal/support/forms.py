@@ -1,7 +1,5 @@
 """Sơn La's forms, read without a browser."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

@@ -1,7 +1,5 @@
 """A strict HTML parser for tests, which reports malformed or inaccessible markup."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
 

@@ -1,7 +1,5 @@
 """The readers of each kind of table, run on a file's content as the import page runs them."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

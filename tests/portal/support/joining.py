@@ -1,7 +1,5 @@
 """Joining by invitation and signing in with a code, as a person does in a browser."""
 
-from __future__ import annotations
-
 import re
 
 from playwright.sync_api import Page, expect

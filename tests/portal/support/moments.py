@@ -1,7 +1,5 @@
 """Lines of the seed year before which tests stop it."""
 
-from __future__ import annotations
-
 lazy from services.tools.demo.format import Line
 
 

@@ -1,7 +1,5 @@
 """How a user finds a task's form by following links from the home screen."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """An in-process log with its desk: events signed in a browser are judged, sealed and projected immediately."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """In-process sites over projected logs, and the fixtures that provide them."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager
 from functools import cache

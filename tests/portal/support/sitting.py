@@ -1,7 +1,5 @@
 """A helper that unlocks a key in the browser, as if it had been opened from its file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """A site on the events of a rule's story."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """Builders of workbooks and Word documents laid out as offices write them."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

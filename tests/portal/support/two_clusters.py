@@ -1,7 +1,5 @@
 """A scenario with two clusters and two years: dossiers of 2023 wait for the authority while 2024 is being scored."""
 
-from __future__ import annotations
-
 import json
 from hashlib import sha256
 

@@ -1,7 +1,5 @@
 """Word files as people read them: every paragraph and cell from top to bottom, and what stands under the sheets."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Iterator

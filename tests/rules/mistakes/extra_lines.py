@@ -4,8 +4,6 @@ Lines that the tests add to a shipped year, so that every correctable event type
 A new type needs none: its golden example is played in the year that it names.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, Final
 

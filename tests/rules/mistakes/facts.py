@@ -1,7 +1,5 @@
 """The facts in the judges' states, without the traces of how and when they were recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import fields, is_dataclass, replace
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The plausible mistakes in one step of a year."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The results of a year according to the read models."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from tempfile import TemporaryDirectory
 from typing import Any

@@ -6,8 +6,6 @@ refusal names and tries again. Afterwards it publishes every step that is no lon
 ballot names and versions that now apply.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import timedelta

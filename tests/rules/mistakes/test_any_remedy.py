@@ -1,7 +1,5 @@
 """Corrections and withdrawals in any order, sensible or not, never break a judge or the read models."""
 
-from __future__ import annotations
-
 import os
 import random
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Whatever the mistake and however late it is noticed, the documented remedy leads to the clean year's results."""
 
-from __future__ import annotations
-
 import os
 import random
 from collections import Counter

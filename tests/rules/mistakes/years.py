@@ -1,7 +1,5 @@
 """The shipped years as lists of steps, and their playback through the three pure judges."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Play many generated years: ``python -m tests.rules.reference --years 5000``."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections import defaultdict

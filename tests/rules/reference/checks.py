@@ -1,7 +1,5 @@
 """The comparison of a year's published results with those of the reference model."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date

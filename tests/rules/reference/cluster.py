@@ -1,7 +1,5 @@
 """The end of a generated year: its disputes, the closing of scoring, the conference and the final comparison."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The documented procedures that enter, correct and withdraw the items of a generated year."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from datetime import date
 from functools import partial

@@ -1,7 +1,5 @@
 """The product under test in one process: the three pure judges, and the read models that say what is published."""
 
-from __future__ import annotations
-
 import json
 import re
 from copy import copy

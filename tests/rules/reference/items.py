@@ -1,7 +1,5 @@
 """The items that people enter in a generated year: their random values, their events and the facts that they amount to under *judge* version."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date, timedelta
 from fractions import Fraction

@@ -5,8 +5,6 @@ It is written from ``docs/rules/`` and imports nothing from the product. It know
 the facts were entered, who entered them and how often they were corrected cannot matter to it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date

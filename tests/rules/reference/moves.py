@@ -1,7 +1,5 @@
 """What can happen in a generated year. A move that does not fit the moment does nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The people who publish a generated year's steps, and the comparison with the model after each step."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date, timedelta
 from functools import cache, partial

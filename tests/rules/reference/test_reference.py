@@ -1,7 +1,5 @@
 """Generated years with mistakes, corrections and changes in any order give the results of the reference model."""
 
-from __future__ import annotations
-
 import ast
 import sys
 from dataclasses import replace

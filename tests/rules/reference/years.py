@@ -1,7 +1,5 @@
 """Generated years: drawing one from a seed, playing it, and shortening one that fails."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The generator of one JSON document with every contract's schema; run ``python -m tests.shared.contracts.schemas``."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

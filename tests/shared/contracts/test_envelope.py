@@ -1,7 +1,5 @@
 """Reading a payload: a typed event, a fault of form told by paths, or no envelope at all; nothing else comes out."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A model's schema is built on first use, wherever that happens."""
 
-from __future__ import annotations
-
 import pytest
 from pydantic import PydanticUndefinedAnnotation
 

@@ -1,7 +1,5 @@
 """What is published stays readable: one golden example of every event type, and the shape of every contract."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

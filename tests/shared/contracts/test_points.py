@@ -1,7 +1,5 @@
 """Points are written with one decimal, two where they are needed, however they were calculated."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from hypothesis import given

@@ -1,7 +1,5 @@
 """A type may grow: its former versions are published as before, and known in the newest one wherever code looks."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, date, datetime
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Trustee and voter desks for tests, with cheap key derivation, deterministic randomness and simulated crashes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

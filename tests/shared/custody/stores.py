@@ -1,7 +1,5 @@
 """Keyring backends for tests: a working in-memory store and several unusable ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import override

@@ -1,7 +1,5 @@
 """The events of a small secret ballot: trustee groups of 1 of 2 and 2 of 3, and three voters, one of whom votes twice."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime

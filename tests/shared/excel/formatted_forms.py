@@ -1,7 +1,5 @@
 """Score sheets with one wrong score and much formatting outside their filled cells."""
 
-from __future__ import annotations
-
 from tests.shared.excel.workbooks import score_sheet, with_part
 
 _SHEET, _STYLES = "xl/worksheets/sheet1.xml", "xl/styles.xml"

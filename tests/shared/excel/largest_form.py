@@ -1,7 +1,5 @@
 """The largest accepted form, with every row filled in, for measuring its import in a separate process."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from typing import Final

@@ -6,8 +6,6 @@ tests.shared.excel.showing_forms FOLDER``, then ``soffice --convert-to`` there f
 .xls, .ods and .csv.
 """
 
-from __future__ import annotations
-
 import sys
 from datetime import datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A cell is read as it shows: percentages, leading zeros, days, and rounded results; and said back in words."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from decimal import Decimal
 from typing import Any

@@ -1,7 +1,5 @@
 """A file that is no workbook of ours, or means harm, is one named fault: never a trace, never much memory."""
 
-from __future__ import annotations
-
 import io
 import random
 import re

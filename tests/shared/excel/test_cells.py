@@ -1,7 +1,5 @@
 """What people type into a cell is read exactly, or said to be unclear."""
 
-from __future__ import annotations
-
 import unicodedata
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """A filled-in workbook gives its events, or every fault with sheet, row and column, and never half of both."""
 
-from __future__ import annotations
-
 import json
 import unicodedata
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """``thidua excel`` at the terminal: files in, files out, one named error for everything else."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

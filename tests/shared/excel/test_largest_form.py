@@ -1,7 +1,5 @@
 """The largest form that is taken is read and marked within bounds of memory; its seconds stand in ``make bench``."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.shared.excel.largest_form import ROWS, measure_in_subprocess, read_largest

@@ -1,7 +1,5 @@
 """Text in the encodings of the years before Unicode is recognised, and nothing else is taken for it."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

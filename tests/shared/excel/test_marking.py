@@ -1,7 +1,5 @@
 """The user gets the own workbook back: the same cells and formats, and what is wrong beside each row."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 

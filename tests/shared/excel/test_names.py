@@ -1,7 +1,5 @@
 """Units, criteria and targets are known however an office writes their names."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.shared.excel.workbooks import found, rules_2020, score_sheet, with_rows

@@ -1,7 +1,5 @@
 """Whatever somebody filled in is read, or named with its place; and the cell that is blamed is the guilty one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

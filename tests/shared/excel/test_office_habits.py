@@ -1,7 +1,5 @@
 """Forms are read although offices add totals and signatures, and spreadsheets lose zeros."""
 
-from __future__ import annotations
-
 import csv
 import io
 import struct

@@ -1,7 +1,5 @@
 """A form saved as .xls, .ods or .csv says what it says as .xlsx: percentages, zeros, days, and every fault."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

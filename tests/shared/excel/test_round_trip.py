@@ -1,7 +1,5 @@
 """What is exported is what is imported: recorded events go into the form and come out of it the same."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from decimal import Decimal

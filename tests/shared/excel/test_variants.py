@@ -1,7 +1,5 @@
 """No variant of a form is read as something else: each is the same, mended, or refused, as the table says."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.shared.excel.variants import SAVED, outcome, variants_of, written

@@ -6,8 +6,6 @@ here. ``variants.md`` lists the result of every variant; ``python -m tests.share
 it.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Test workbooks like those that units submit: a 2020 template with values entered in its cells."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """An entry's bytes: written once, read by members, and anything else is one named error."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

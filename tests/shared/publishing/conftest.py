@@ -1,7 +1,5 @@
 """The ``desk`` fixture, in which the command tests run."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The environment for command tests: a folder with settings and a key, a command runner and a fake server."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """An in-memory fake of the door that enforces chain rules and can inject a fault on any call."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """A loopback HTTP server in front of the fake door, for commands that need a URL."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The command line of a person on duty: what is printed where, and what a script reads off the exit code."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """What a publisher shows a door beside its signatures: a token and a certificate that ``thidua.toml`` names by their files."""
 
-from __future__ import annotations
-
 from http.server import BaseHTTPRequestHandler
 
 import pytest

@@ -1,7 +1,5 @@
 """The attributes of a correction or a record reach the signed event through the outbox, packages and event files."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from contextlib import closing

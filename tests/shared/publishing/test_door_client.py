@@ -1,7 +1,5 @@
 """The door as a client hears it: a 'not now' is never taken for an answer about the log."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import httpx

@@ -1,7 +1,5 @@
 """An outbox names the checkpoint that it saw, keeps receipts, and lets its key confirm an arrival time."""
 
-from __future__ import annotations
-
 import pytest
 from typer.testing import CliRunner
 

@@ -1,7 +1,5 @@
 """The outbox: what is queued reaches the log once and in order, whatever is killed, lost or doubled."""
 
-from __future__ import annotations
-
 import resource
 import sqlite3
 import tempfile

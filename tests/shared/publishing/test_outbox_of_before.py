@@ -1,7 +1,5 @@
 """An outbox that release 0.1.0 kept in a journal is taken over whole, once, and that release stops at it."""
 
-from __future__ import annotations
-
 import sqlite3
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A package is what its publisher sealed, or it is refused whole with everything that is wrong with it."""
 
-from __future__ import annotations
-
 import json
 import zipfile
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """``thidua personal commit``: a name becomes a commitment on the screen, and opens it from the signed file alone."""
 
-from __future__ import annotations
-
 import json
 import unicodedata
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A publisher may name an event type as the feed's filters do, and a mistyped name gets a suggestion."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """What a person gets wrong at the command line ends in one named error, with what to do about it in Vietnamese and English."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A small judge that counts signatures, and the decision loop around it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace

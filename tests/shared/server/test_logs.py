@@ -1,7 +1,5 @@
 """Log lines: JSON, with constant names, and without what must not be said."""
 
-from __future__ import annotations
-
 import io
 import json
 import logging

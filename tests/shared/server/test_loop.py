@@ -1,7 +1,5 @@
 """The one path that writes: what of an inbox enters the log, what is answered, and that no batch or replica changes it."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """How far followers are: told soon, told once for many entries, and told again to a server that forgot."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """The border of a deciding service: what it knows after a reply was lost, and when it is ready."""
 
-from __future__ import annotations
-
 from typing import override
 
 import pytest

@@ -1,7 +1,5 @@
 """Settings come from the environment and from files, and secrets do not show."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

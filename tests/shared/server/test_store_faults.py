@@ -1,7 +1,5 @@
 """Who a store does not let in is told at once which of four things is wrong; a store that takes no change is not ready."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Iterator
 

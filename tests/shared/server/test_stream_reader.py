@@ -1,7 +1,5 @@
 """What is said of FastStream's followers: positions kept by us, put back when a batch was not taken."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import warnings

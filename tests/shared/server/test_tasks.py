@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import asyncio
 
 from thidua_server.service.stream_reader import new_client

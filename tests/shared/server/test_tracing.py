@@ -1,7 +1,5 @@
 """Traces: what a deciding service's spans say, that nothing of them reaches what is recorded, and that nobody waits for a collector."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Working days as the year 2020 counts them."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

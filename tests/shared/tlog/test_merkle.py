@@ -1,7 +1,5 @@
 """The tree of RFC 6962: published roots, and proofs that prove what they say and nothing else."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from hypothesis import given

@@ -1,7 +1,5 @@
 """Checkpoints, cosignatures, policies and proofs: what is written is read, and nothing else is believed."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The signed note of the read models' fingerprints: what it says is read back, with and without versions."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

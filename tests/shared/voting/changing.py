@@ -1,7 +1,5 @@
 """Generators of every single-field change to a record, for testing that none is accepted."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """Election archives that are well formed and correctly chained but each contain one fraud."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from tests.shared.voting.making import Held, found

@@ -1,7 +1,5 @@
 """Builders of complete elections for tests, with deterministic randomness."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from random import Random
 

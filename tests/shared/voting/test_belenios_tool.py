@@ -1,7 +1,5 @@
 """Judged by a program of others: INRIA's belenios-tool 2.0 reads what this library writes, and the reverse."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -5,8 +5,6 @@ Each difference is one that the documentation of Python (``os``, ``msvcrt``) or 
 not imitated: paths with drive letters, and files that cannot be replaced while somebody reads them.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import multiprocessing

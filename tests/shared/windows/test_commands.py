@@ -1,7 +1,5 @@
 """The commands of publishers and auditors do on Windows what they do elsewhere; ``imitated.py`` says how Windows differs."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """An operator's environment for tests: a running system, its home folder, and the backup and restore commands."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A backup is made while everything runs, is there whole or not at all, and a changed byte in it is named."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

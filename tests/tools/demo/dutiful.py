@@ -1,7 +1,5 @@
 """A simulated cluster in which every party performs exactly its required tasks, as the available actions propose them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """A replay of a scenario's log that exposes the actions available to each publisher before each of its events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The seed year with any number of units; each added unit repeats the actions of one of the original seven."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The demo says what it is doing, wherever its words go, and a year can be stopped in its middle."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

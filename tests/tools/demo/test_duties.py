@@ -1,7 +1,5 @@
 """What is owed, until when, and that it is enough: whoever does its duties alone comes through the year."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Before each line of a year its publisher is offered what the judge then accepts, and not what it refuses."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """Events that are not among a judge's ``parsed_event_types`` do not change its state."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A service that keeps only what is open, and reads the rest when it is asked for, says the same as one that keeps everything."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import AsyncIterator, Iterator, Sequence

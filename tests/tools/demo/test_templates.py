@@ -1,7 +1,5 @@
 """Every kind of cluster that is shipped: its scenario says what its template says, ends with a closed year, in its own words."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

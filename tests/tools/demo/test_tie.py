@@ -1,7 +1,5 @@
 """A year in which two units are equal for the one flag: what its pages, minutes and explanations say before and after."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A log that was founded wrongly is given up while it holds nothing else; what others have said never is."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An upgrade backs up, judges the whole log by the new release, builds its read models beside, and knows the way back."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass

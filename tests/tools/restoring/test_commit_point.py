@@ -1,7 +1,5 @@
 """A system whose disks are all gone is restored from its commit point and its keys, and nothing is lost."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import shutil

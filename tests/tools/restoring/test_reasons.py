@@ -1,7 +1,5 @@
 """A reason that the log would not take is named before anything is verified or written."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

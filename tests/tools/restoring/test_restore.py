@@ -1,7 +1,5 @@
 """A backup is brought back whole into an empty system, which goes on with it; or nothing is written, and it is said why."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Before anything signs again the witnesses are asked: what they have seen beyond a backup is named, and not lost in silence."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Access to Redis: the authority grants it to a unit that exists, once at a time, and takes it back."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Keys and delegates: proof of possession, use once ever, rotation, revocation; log and authorities."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

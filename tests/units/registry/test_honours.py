@@ -1,7 +1,5 @@
 """An office's rules for the titles of its staff, and its yearly decision."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """The registry: units and their validity, clusters, memberships, calendars, salaries, regulations."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

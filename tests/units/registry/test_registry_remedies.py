@@ -1,7 +1,5 @@
 """Corrections and withdrawals of registry events, and their effect on rankings."""
 
-from __future__ import annotations
-
 import dataclasses
 from datetime import date
 

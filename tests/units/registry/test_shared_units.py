@@ -1,7 +1,5 @@
 """A unit under two authorities: consent, the limits of the second authority, and equal cluster codes."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Variants of the regulation, and extensions of its deadlines."""
 
-from __future__ import annotations
-
 from tests.units import year_2020 as year
 from thidua.contracts import units as u
 from thidua.contracts import upcast

@@ -1,7 +1,5 @@
 """The members and the regulation of one cycle: its own year, groups of clusters, late events and extensions."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from tests.units import year_2020 as year

@@ -1,7 +1,5 @@
 """The rulebook: who adopts it, when, and every fault by its name."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """A year whose scoring table has proportional points and reviewed bonuses."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from services.tools.auditing.chain import Explanation

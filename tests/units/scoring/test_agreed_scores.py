@@ -1,7 +1,5 @@
 """Agreed scores, outside scorers, claims to a bonus, fixed bonus items, caps and provisional standings."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 import pytest

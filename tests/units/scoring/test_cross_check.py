@@ -1,7 +1,5 @@
 """The cross-check: nobody decides over its own points, and ladders and bands are kept."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """Points follow from the dates, values and decisions in force, and a correction keeps its original's place."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """A deadline that passed before a unit first joined the year costs it nothing, and nothing else is waived."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

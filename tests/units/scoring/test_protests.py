@@ -1,7 +1,5 @@
 """Protests against verified points: when they may be made, and who answers them."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 import pytest

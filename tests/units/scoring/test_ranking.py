@@ -1,7 +1,5 @@
 """The ranking: the worked example, ties, the bonus cap, corrections, and what never changes it."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

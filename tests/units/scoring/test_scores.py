@@ -1,7 +1,5 @@
 """Reports, evidence, score sheets, bonus and minus: what units and the secretariat put in."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """Proportional points, criteria that do not apply, the second approval of a bonus, and the authority's review."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 import pytest

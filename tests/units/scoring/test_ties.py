@@ -1,7 +1,5 @@
 """The tie-break list on states made by hand: each step, equal ranks, and when ranks are strict."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from itertools import pairwise
 

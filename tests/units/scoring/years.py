@@ -1,7 +1,5 @@
 """A short year whose table has a manual, a punctuality, a proportional and a banded criterion."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 from decimal import Decimal
 

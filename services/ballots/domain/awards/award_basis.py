@@ -4,8 +4,6 @@ The check that correcting or withdrawing an event does not invalidate an award.
 Every award must still have its prerequisites and fit within its quota.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from services.ballots.domain.awards.conferring import check_exclusive_titles, check_prerequisites

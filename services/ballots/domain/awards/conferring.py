@@ -5,8 +5,6 @@ The cluster only proposes an award (*đề nghị*). Only a decision of the auth
 revokes it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date

@@ -1,7 +1,5 @@
 """Rules for award quotas and for votes of the authority's awards council (*Hội đồng Thi đua - Khen thưởng*)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final

@@ -4,8 +4,6 @@ Corrections of a conference's opening and of a vote's counting record, from judg
 Later events rest on both, so neither is decided as if the original had never been recorded.
 """
 
-from __future__ import annotations
-
 from services.ballots.domain.officers import check_moved_elections, redate_elections
 from services.ballots.domain.recheck.comparison import recount_all
 from services.ballots.domain.recheck.recount import retyped_count

@@ -1,7 +1,5 @@
 """Rules for a conference (*hội nghị*): convening, opening, attendance, the counting board and the minutes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """The approval of the ranking, and the cluster's report of it to the authority."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """The standing of a cycle's meetings and seats, from the ballots service's state."""
 
-from __future__ import annotations
-
 from thidua_server.rules.meetings import MeetingKind, had_vacancy, meeting_kind
 from thidua_server.rules.seats import Seat, seats_on
 lazy from services.ballots.domain.conference.meeting import Conference

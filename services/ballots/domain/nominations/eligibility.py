@@ -5,8 +5,6 @@ They are collected from all services' events in one cycle. :mod:`services.ballot
 evaluates them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date

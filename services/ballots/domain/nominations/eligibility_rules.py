@@ -5,8 +5,6 @@ The result does not depend on the current date: the year's members are taken as 
 unit's age in months is counted to the end of the cluster's year.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Nominating (*đề cử*) a unit for a title or an office, and proposing it for a State-level title."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final

@@ -1,7 +1,5 @@
 """What is kept about each vote, agreement and award, so that it can be computed again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime

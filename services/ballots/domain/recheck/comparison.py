@@ -4,8 +4,6 @@ The comparison of each published result with the one that the facts now give.
 No rule has to know which events affect a result: whatever changes it is recorded as ``result-rechecked``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Final

@@ -5,8 +5,6 @@ The counts never change. The facts around them are replaced one kind at a time, 
 another result is its cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Cached parsing and verification of a secret ballot's cryptographic records, and conversion of errors to refusals."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from services.ballots.domain.secret_ballots.elections import KeyGenerationState

@@ -4,8 +4,6 @@ Rules for drafting a secret ballot (*phiếu kín*).
 The encrypted vote must fit the size limit, and no single trustee may be able to block or decrypt the count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Final, cast

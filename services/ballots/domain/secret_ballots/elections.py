@@ -1,7 +1,5 @@
 """State of a secret ballot's trustees, credentials, votes and count, built from logged events without revalidation."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime

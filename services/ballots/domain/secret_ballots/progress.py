@@ -1,7 +1,5 @@
 """The stage of each unfinished secret ballot, whom it waits for, and which keys a new one may use."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The final steps of a secret ballot: closing it, summing the encrypted votes, and decrypting the sum or voiding the ballot."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Literal

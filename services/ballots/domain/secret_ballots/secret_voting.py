@@ -1,7 +1,5 @@
 """Rules for a secret ballot's credential registration, opening and encrypted votes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

@@ -4,8 +4,6 @@ Rules for the trustees of a secret ballot, who each hold a share of the key that
 Trustees generate the key, rehearse a decryption, decrypt the result and finally destroy their shares.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """The voting agenda of a cluster's year: for each award or office, the ballots held so far and the step that may follow."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple

@@ -5,8 +5,6 @@ Only the presiding unit says who attends. From judge version 8, each roll call t
 so that changing the list takes no right or protection from a unit.
 """
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The state that all ways of voting share."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

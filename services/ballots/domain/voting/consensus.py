@@ -1,7 +1,5 @@
 """Rules for proposing units for a title by consensus of the conference, without a ballot."""
 
-from __future__ import annotations
-
 from services.ballots.domain.conference.meeting import Conference, check_ranking_approved
 from services.ballots.domain.event_context import (
     EventContext,

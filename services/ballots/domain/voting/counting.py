@@ -1,7 +1,5 @@
 """Rules for paper ballots: how the counting board (*ban kiểm phiếu*) issues slips, counts them and signs the count."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from functools import wraps
 from typing import Final

@@ -1,7 +1,5 @@
 """Closing a conference's roll call before its time, once everybody present has answered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from typing import Final

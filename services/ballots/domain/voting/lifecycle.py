@@ -5,8 +5,6 @@ A tie decision and an agreement by consensus belong here because they lead to th
 annulled in the same way.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final, Literal, cast
 

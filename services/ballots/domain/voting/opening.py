@@ -4,8 +4,6 @@ Rules for opening a ballot.
 They check the voting mode, the round and the nominees, and they fix the list of voters and the quorum.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from services.ballots.domain.awards.council import quota_exceeded_refusal

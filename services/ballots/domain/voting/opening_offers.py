@@ -1,7 +1,5 @@
 """Actions available to officers for opening, extending and voiding ballots and for resolving ties."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta

@@ -7,8 +7,6 @@ they tie again, the ranking decides; if they share a rank too, the tie is left u
 reach the threshold, a second round is held.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """Rules on how many awards of a title are still available, and on which units may be voted on for them."""
 
-from __future__ import annotations
-
 from services.ballots.domain.awards.council import quota_exceeded_refusal
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.nominations.eligibility import OFFICES

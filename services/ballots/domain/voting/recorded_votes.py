@@ -1,7 +1,5 @@
 """Rules for recording a vote that a conference has already taken, by show of hands or on paper."""
 
-from __future__ import annotations
-
 from typing import Final, cast
 
 from services.ballots.domain.event_context import EventContext

@@ -4,8 +4,6 @@ Roll-call votes (*biểu quyết*) and written opinions.
 In a show of hands (*biểu quyết giơ tay*), the presiding unit records the members' roll-call votes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Final, cast

@@ -1,7 +1,5 @@
 """What a printed slip asks: the nominees and places of the current vote on a title or office."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from services.ballots.domain.voting.agenda import AgendaItem, agenda_item, suggested_nominees

@@ -4,8 +4,6 @@ Rules for breaking a tie between nominees that have the same number of votes and
 The conference, the chair or a deputy makes the decision.
 """
 
-from __future__ import annotations
-
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,

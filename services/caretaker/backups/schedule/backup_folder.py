@@ -1,7 +1,5 @@
 """The folder of the scheduled backups: its backups, its lock and its space for unfinished work."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Prometheus metrics of the scheduled backups, computed when they are scraped."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

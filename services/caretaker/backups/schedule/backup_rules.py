@@ -1,7 +1,5 @@
 """Pure rules of the backup schedule: when a task is due, when it is overdue, and what to warn about."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Container, Sequence
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """The backup scheduler, which runs the tasks that are due and records their results."""
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """The settings of the scheduled backups."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from pathlib import Path
 from typing import Annotated, Final, Self

@@ -1,7 +1,5 @@
 """The files in the backup folder that record the scheduler's progress and the copies made by the operator."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from pathlib import Path
 from typing import Annotated, Final, Literal, get_args

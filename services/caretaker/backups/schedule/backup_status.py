@@ -1,7 +1,5 @@
 """The state of a scheduler's backups, as the status and the metrics report it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Container
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The work of the scheduler's tasks. The scheduler runs this module as a child process: ``TASK NAME [PREVIOUS]``."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Pure rules of the extra backups, which follow a change within minutes: when one is due, and what to report."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Final
 

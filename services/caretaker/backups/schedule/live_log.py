@@ -1,7 +1,5 @@
 """What the running system holds now, for comparison with what the backups hold."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import aclosing, suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The operator's confirmation that the folder of the scheduled backups is a mount of other hardware."""
 
-from __future__ import annotations
-
 import json
 import secrets
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """A thread for the scheduler's work, so that a mount that falls silent during a backup blocks nothing else."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from contextlib import suppress

@@ -4,8 +4,6 @@ The time for which the scheduler has run, which unlike the date cannot jump.
 It decides when backups expire if the date is in doubt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import Final

@@ -4,8 +4,6 @@ The child process in which a backup task runs.
 The caretaker therefore stays small, survives a task that runs out of memory, and can stop one that fills the disk.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os

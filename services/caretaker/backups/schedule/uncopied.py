@@ -1,7 +1,5 @@
 """What losing the machine would cost: the entries of which no copy is known elsewhere."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import NamedTuple

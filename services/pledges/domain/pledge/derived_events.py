@@ -1,7 +1,5 @@
 """The events that the pledges service generates itself, to open or conclude a pledge or carry it into a new year."""
 
-from __future__ import annotations
-
 from datetime import date, datetime, timedelta
 
 from services.pledges.domain.context import pledge_members

@@ -1,7 +1,5 @@
 """The pledge's draft, the members' answers and its submission."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta

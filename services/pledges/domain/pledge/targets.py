@@ -1,7 +1,5 @@
 """The pledge's targets, their revisions and the units' results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date

@@ -5,8 +5,6 @@ A judge offers such a task and then refuses it. The refusal says which step is m
 offers say who can take that step, so this module repeats no rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from datetime import datetime
 from itertools import tee

@@ -1,7 +1,5 @@
 """Display names for the units' web workspace: the choices offered in forms and the titles of tasks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from datetime import datetime
 from functools import cached_property

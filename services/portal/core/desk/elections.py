@@ -1,7 +1,5 @@
 """Whether last year's conference has yet to elect a year's officers. Naming an officer cancels that election."""
 
-from __future__ import annotations
-
 from services.reporting.queries.conference.standing import list_year_end_conferences
 from services.reporting.queries.voting.ballot_queries import awaited_repeats
 lazy from services.portal.core.desk.request_context import DeskRequest

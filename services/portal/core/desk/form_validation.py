@@ -1,7 +1,5 @@
 """Form validation: parse the input, check it against the event's schema, and test the event with a dry run."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

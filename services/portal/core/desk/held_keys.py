@@ -4,8 +4,6 @@ The key with which the user will sign, which a dry run needs because the rule on
 The browser names its unlocked keys in a cookie. That proves nothing and grants nothing: the judge sees the real signature.
 """
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from typing import Final
 

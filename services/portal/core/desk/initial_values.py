@@ -5,8 +5,6 @@ Each task comes with sample data for its event. The form is prefilled with the r
 that sample, but not with its placeholders.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from typing import Any, Final
 

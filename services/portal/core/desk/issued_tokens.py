@@ -1,7 +1,5 @@
 """The valid read tokens, with the keys that issued them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from datetime import date
 from typing import Final, NamedTuple

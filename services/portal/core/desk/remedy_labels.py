@@ -1,7 +1,5 @@
 """The labels of the tasks that correct or withdraw a recorded event."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from services.portal.core.desk.tasks import Task

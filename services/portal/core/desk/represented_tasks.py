@@ -5,8 +5,6 @@ Such a task has the name of the ordinary task followed by the code of the unit a
 ``pledge-signed.1a2b3c4d.LCA``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, datetime, timedelta

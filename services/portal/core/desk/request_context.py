@@ -1,7 +1,5 @@
 """Request handling shared by the workspace's pages: the request context, form decoding and response headers."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace

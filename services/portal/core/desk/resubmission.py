@@ -1,7 +1,5 @@
 """Resubmissions: tasks that replace an earlier submission, and the log entry that they replace."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from services.reporting.queries.reports.report_queries import find_report

@@ -1,7 +1,5 @@
 """The routes that serve the workspace's scripts, which are self-hosted and identical for every visitor."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

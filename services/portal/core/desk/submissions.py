@@ -1,7 +1,5 @@
 """Logged events formatted for reading: a title, labelled fields and the attached files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The cell of a year's tabs in which each type of event is entered, so that a task has one place."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Final, NamedTuple
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """The season to which a task belongs, and what its form says before that season."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The required and optional tasks of a unit or authority, derived from the events that it may submit now."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace

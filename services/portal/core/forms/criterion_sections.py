@@ -1,7 +1,5 @@
 """The sections and scoring guidance that a form shows with a scoring table's criteria."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from services.portal.core.forms.forms import RowNote

@@ -1,7 +1,5 @@
 """Detection of the fields that changed in a prepared event since the person who signs it last saw it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """A readable listing of a recorded event's fields, labelled as in its form."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property

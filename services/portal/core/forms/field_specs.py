@@ -1,7 +1,5 @@
 """Form field specifications generated from the event schemas (contracts), so that no form is written by hand."""
 
-from __future__ import annotations
-
 import types
 from dataclasses import dataclass, replace
 from datetime import date, datetime

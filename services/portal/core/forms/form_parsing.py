@@ -1,7 +1,5 @@
 """Conversion between form input and event data, in both directions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress

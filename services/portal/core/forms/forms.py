@@ -1,7 +1,5 @@
 """The view model of a form: its fields with their labels, input, choices and errors."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import groupby

@@ -4,8 +4,6 @@ Detection of likely personal names, phone numbers and ID numbers, because the lo
 A match only warns the signer: a street may be named after a person, and an office has a phone number.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple

@@ -5,8 +5,6 @@ Many surnames also start the names of places, so those count only before a commo
 and schools are named after people; such a name is recognised by the word before it, or listed.
 """
 
-from __future__ import annotations
-
 from itertools import product
 from typing import Final
 from unicodedata import normalize

@@ -1,7 +1,5 @@
 """The form fields that identify the paper document from which an event is entered, and their event attributes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Parsing and formatting of thresholds as rulebooks write them, such as ``từ 2/3`` or ``trên 50 %``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any, Final

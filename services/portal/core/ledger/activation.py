@@ -1,7 +1,5 @@
 """The judge versions that this release supports and the log has not activated."""
 
-from __future__ import annotations
-
 from thidua.contracts import SERVICES
 from thidua.contracts.units import JudgeActivatedV2
 from thidua.deciding.judge_versions import NEWEST

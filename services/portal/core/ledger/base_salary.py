@@ -1,7 +1,5 @@
 """The statutory base salaries that the software knows and an authority has not recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import date, timedelta

@@ -4,8 +4,6 @@ Dry runs, which show whether an event would be accepted before it is signed.
 The services' real decision rules (judges) run on a copy of their state, and nothing is written.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections import deque
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ Registries are loaded at once, and each cycle on first use. The read models supp
 cycle's entries. The entries themselves are read from the archive.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby

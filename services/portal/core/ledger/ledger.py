@@ -4,8 +4,6 @@ An in-memory copy of the state from which the services' judges (deciders) accept
 It is rebuilt from the log archive, without access to Redis or to any key.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass

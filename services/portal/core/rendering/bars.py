@@ -1,7 +1,5 @@
 """Bar charts shown beside tables, with a common zero-based scale and optional target markers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from decimal import Decimal
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The installation-specific details shown on pages: the logo, whom to contact and the sender of mails."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """The names that users know for the codes in a refusal, such as those of titles and bonus items."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

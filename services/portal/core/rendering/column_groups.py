@@ -1,7 +1,5 @@
 """How many columns fit on a phone, and the groups in which a table is printed if it is too wide for A4 in landscape."""
 
-from __future__ import annotations
-
 from math import ceil
 from typing import Final
 

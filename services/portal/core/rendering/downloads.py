@@ -1,7 +1,5 @@
 """The tables that a page offers for download. A template names each of them, and its links use that name."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence
@@ -20,7 +18,7 @@ class FileTable(NamedTuple):
 
     caption: str
     head: list[str]
-    rows: list[list[Cell]]
+    rows: "list[list[Cell]]"  # noqa: UP037 - defining the class would import XlsxWriter
     sheet_title: str = ""
 
     def with_remarks(self, remarks: Sequence[Sequence[str]], *, english: bool) -> FileTable:

@@ -1,7 +1,5 @@
 """The HTML elements from which templates build a table's cells. A template has them as ``html``."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Error handling: problem documents (RFC 9457) for the API and error pages for browsers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from difflib import get_close_matches
 from typing import Any, Final

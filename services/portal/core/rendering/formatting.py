@@ -1,7 +1,5 @@
 """Localised, HTML-safe formatting of names, titles, dates, numbers and links."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

@@ -4,8 +4,6 @@ Pieces of a page that carry their plain text and their typed value beside their 
 A table's cells are made of these, so its download never has to read the HTML.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """What the public pages show of a year's seats."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.reporting.projections.officers.leadership import acting_officers

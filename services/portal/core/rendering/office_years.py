@@ -1,7 +1,5 @@
 """The refusal details about an office's own year, whose kind only the read models know."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Final

@@ -1,7 +1,5 @@
 """The route class for shareable pages, whose tables can be downloaded with ``?bang=NAME.csv`` or ``.xlsx``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Coroutine
 from contextvars import ContextVar

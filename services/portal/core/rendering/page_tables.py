@@ -4,8 +4,6 @@ Tables as typed rows, from which both a page and its downloads are written.
 A template declares one with ``ui.data_table``, and builds its cells from ``s`` and ``html``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, Literal
 

@@ -1,7 +1,5 @@
 """Splitting of long lists into numbered pages."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Annotated

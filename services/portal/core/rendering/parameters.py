@@ -1,7 +1,5 @@
 """Typed path and query parameters. A request with an invalid value results in a 404, or in a 400 for an event type."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated, Final
 

@@ -1,7 +1,5 @@
 """QR codes for HTML pages."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from markupsafe import Markup

@@ -1,7 +1,5 @@
 """Jinja rendering of pages. Every page shows the log position of its data and whether the log is a sandbox."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import cache

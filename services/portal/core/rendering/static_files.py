@@ -1,7 +1,5 @@
 """The files under ``/static``, whose addresses change with their content, so that a browser can keep them."""
 
-from __future__ import annotations
-
 import hashlib
 from functools import lru_cache
 from pathlib import Path

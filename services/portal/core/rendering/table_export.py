@@ -5,8 +5,6 @@ A table that is split into pages is exported whole: the export starts at the fir
 addresses that the pages give to ``downloads.continue_at``.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Final, TypeAlias

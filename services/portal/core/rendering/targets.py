@@ -1,7 +1,5 @@
 """A pledge's target and a result for it in words, for pages, desks and papers alike."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """The question whether to activate the newest judge version, which every way of opening a year asks."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The check of new awards against what the appraisal, the council and the authority have recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

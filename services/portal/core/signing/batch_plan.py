@@ -5,8 +5,6 @@ An event's id is derived from its content. Preparing the same batch again theref
 recorded, so a repeat changes nothing and an interrupted batch continues where it stopped.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

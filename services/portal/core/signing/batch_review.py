@@ -1,7 +1,5 @@
 """The page on which a user reviews a batch of events, and signs and sends them all with one confirmation."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from collections import Counter

@@ -1,7 +1,5 @@
 """Batches of tasks of one type, whose shared fields are entered once and which are signed after one review."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import datetime

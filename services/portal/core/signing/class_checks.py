@@ -1,7 +1,5 @@
 """The check for a year's rules that drop last year's classes, or keep their thresholds under another total."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import Any

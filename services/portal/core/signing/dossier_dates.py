@@ -1,7 +1,5 @@
 """The checks of the order of a dossier's receipt, its appraisal, the council's vote and the decision."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from typing import Any, Final

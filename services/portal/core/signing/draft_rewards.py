@@ -1,7 +1,5 @@
 """The reward that a draft decision states, which follows from the base salary on its date."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The checks for events that fill or end an officer's seat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, get_args
 

@@ -1,7 +1,5 @@
 """The checks for a vote that chooses nothing, and for a protest that gains nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """What a review says about the deadlines from which new members are exempt."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What a review can say about events that the judges would accept."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import NamedTuple, TypeAlias

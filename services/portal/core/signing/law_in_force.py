@@ -1,7 +1,5 @@
 """The events that a form's signature records before the form's own, so that it follows the law and the rules in force."""
 
-from __future__ import annotations
-
 from services.portal.core.desk.form_validation import build_event
 from services.portal.core.field_names import event_field
 from services.portal.core.forms.form_parsing import FieldError, FormInput

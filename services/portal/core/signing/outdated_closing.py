@@ -1,7 +1,5 @@
 """First closings of scores whose ranking the newest judge version would compute differently."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The page that takes the place of a review whose checks have found an obstacle."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 lazy from fastapi import Response

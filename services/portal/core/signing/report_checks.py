@@ -1,7 +1,5 @@
 """What a review says about a report that is replaced, and about those without content when scoring closes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

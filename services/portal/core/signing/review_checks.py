@@ -1,7 +1,5 @@
 """The checks that every review makes: of a form, a batch, a year's tabs and a step of the conference's screen."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 

@@ -1,7 +1,5 @@
 """The check for a regulation's new deadline that does not apply in a cluster, because of an extension or an old cancellation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

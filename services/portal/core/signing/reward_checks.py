@@ -1,7 +1,5 @@
 """The check for awards that carry no money because their title has no reward multiple."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """How the first rules that a year gets differ from last year's. Every review shows this before anything else."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, Final

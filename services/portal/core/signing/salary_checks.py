@@ -1,7 +1,5 @@
 """What every review says about the base salary: which one the rewards use, and which signed rewards a new one outdates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """The question about the values that a form suggested, and that the user left as they were."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The checks for events that come before their time, or in the wrong kind of year."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """The rule that only a date which somebody entered makes a step late."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

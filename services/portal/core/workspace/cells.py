@@ -1,7 +1,5 @@
 """The cells and tables in which a year's facts are shown and edited."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

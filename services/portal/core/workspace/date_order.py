@@ -1,7 +1,5 @@
 """The order of a draft's corrected dates, none of which may pass a step that depends on it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple

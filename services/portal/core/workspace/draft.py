@@ -6,8 +6,6 @@ is ``[typed, base_text]``: the new text, and the recorded text that the user saw
 ``[typed, ""]``. If ``base_text`` is ``null``, the change replaces whatever is recorded.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """One request's view of a year: what is recorded, what the draft changes, and what the signer may change."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date

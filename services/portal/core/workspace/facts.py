@@ -1,7 +1,5 @@
 """What a tab says should hold for the values in its cells."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping, Sequence
 from datetime import date
 from enum import Enum, auto

@@ -5,8 +5,6 @@ It publishes, corrects or withdraws as the item's remedy allows. It adds a grant
 signer has the right, and takes every date and document from the user or from the version that it corrects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """The events that are in force in a year, which the tables show and the planner compares a draft with."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import cached_property
 from typing import Generic, NamedTuple, TypeVar

@@ -1,7 +1,5 @@
 """What a topic gives to the workspace, and the steps that turn a draft into a plan and tables."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 from typing import NamedTuple

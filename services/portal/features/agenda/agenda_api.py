@@ -1,7 +1,5 @@
 """A unit's tasks as JSON, and its deadlines and meetings as a calendar. Both match the unit's home screen."""
 
-from __future__ import annotations
-
 import re
 from datetime import date, datetime
 from typing import Annotated, Final, Literal

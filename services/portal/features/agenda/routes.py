@@ -1,7 +1,5 @@
 """The routes of a unit's tasks and deadlines for other programs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

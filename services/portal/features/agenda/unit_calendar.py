@@ -1,7 +1,5 @@
 """The deadlines and meetings of one unit, taken from the progress board, its tasks and the read models."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date, datetime
 from typing import Final

@@ -1,7 +1,5 @@
 """The archive under ``/archive/``: its files, their listing, and all of them as one ZIP file."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from http import HTTPStatus

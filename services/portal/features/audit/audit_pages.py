@@ -1,7 +1,5 @@
 """The audit pages: a log entry with its inclusion proof, the verification status and the receipt check."""
 
-from __future__ import annotations
-
 import json
 from typing import Annotated, Any, Final
 

@@ -1,7 +1,5 @@
 """An entry's way through the system: its service, its cause, the events derived from it, and the results around it."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """Verification of submission receipts: a pasted receipt is compared with the archived log entry."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass

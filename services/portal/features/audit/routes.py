@@ -1,7 +1,5 @@
 """The routes of the verification of the log and of its results."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Any, Final
 

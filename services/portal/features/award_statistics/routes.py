@@ -1,7 +1,5 @@
 """The page of a year's award statistics, whose tables are also its workbooks."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Final
 

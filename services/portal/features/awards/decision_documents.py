@@ -1,7 +1,5 @@
 """The authority's draft decisions on the yearly awards. Each decision on a title has its own document."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from dataclasses import replace

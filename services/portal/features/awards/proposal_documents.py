@@ -1,7 +1,5 @@
 """The documents of the award process, from the cluster's submission to the authority's notice of its decisions."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from math import inf

@@ -1,7 +1,5 @@
 """The routes of award proposals and decisions."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The cells of what a cluster sends after its conference: the submission, the signed minutes and the units' dossiers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final

@@ -1,7 +1,5 @@
 """The Awards tab: the cluster's submission with the units' dossiers, and the superior's decisions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """The documents of one ad hoc or thematic commendation: the unit's submission and the authority's draft decision."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The routes of ad hoc and thematic commendations."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The results that a conference has announced, and the entry to annul for each."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS

@@ -1,7 +1,5 @@
 """The remark that a record keeper, and not the authority itself, holds the authority's shares of a ballot's key."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from services.reporting.queries.secret_ballots.share_keepers import key_keeper, share_keepers

@@ -1,7 +1,5 @@
 """What tells a phone in the hall whether the shared stage is enough, or its own screen may have changed."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Final, NamedTuple
 

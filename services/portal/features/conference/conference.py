@@ -1,7 +1,5 @@
 """The view model of a conference: the current ballot, the progress of each step and the related tasks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """The conference page, which the hall's big screen, the presiding unit, members' phones and the vote counters all use."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from typing import Annotated, Final

@@ -5,8 +5,6 @@ The minutes are built again as they stood before each correction, and the texts 
 exactly what a reader of the minutes would notice, whichever event caused it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import chain, pairwise

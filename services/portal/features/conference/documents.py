@@ -1,7 +1,5 @@
 """The documents that prepare a conference: the invitation and the ballot papers."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

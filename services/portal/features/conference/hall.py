@@ -4,8 +4,6 @@ What all readers of a conference's screen have in common, computed once for each
 Every phone in the hall requests the screen at about the same time. Nothing here may depend on the reader.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from typing import Any

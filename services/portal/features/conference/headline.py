@@ -1,7 +1,5 @@
 """The headline of a conference in session: the current item and whom it waits for, or the result just announced."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

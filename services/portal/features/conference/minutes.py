@@ -1,7 +1,5 @@
 """The minutes of a conference, in the form that Nghị định 30/2020/NĐ-CP, Phụ lục III prescribes."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The account of one ballot in a conference's minutes: method, numbers, shares and result."""
 
-from __future__ import annotations
-
 from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     format_percentage,

@@ -1,7 +1,5 @@
 """A delegate's own part of the conference's screen: what her unit voted, and how long it can still vote."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The cells of the year's conference itself: its date and place, who presided and attended, and whether it has closed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime, time, timedelta
 from typing import Any, Final

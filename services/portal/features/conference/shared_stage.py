@@ -1,7 +1,5 @@
 """The stage: the part of a conference's screen that is the same for everybody, and on which the phones wait."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Final
 

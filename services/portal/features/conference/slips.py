@@ -1,7 +1,5 @@
 """The judge's terms for each vote at a document's log position. The read models have a vote only once it is opened."""
 
-from __future__ import annotations
-
 from services.ballots.queries import JUDGE, Slip, YearEndState
 from services.portal.core.ledger.ledger import replay_subjects
 from services.portal.papers.layout.history import source_positions

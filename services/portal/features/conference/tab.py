@@ -1,7 +1,5 @@
 """The Conference tab, which one person fills in during the meeting or afterwards from its minutes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import Final

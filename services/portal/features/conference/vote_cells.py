@@ -1,7 +1,5 @@
 """The cells of a conference's votes: a round's count, the decision of a tie, and an agreement without a vote."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any, Final, get_args
 

@@ -1,7 +1,5 @@
 """Who may vote in the running roll call, which the stage tells all phones before they have their own screens."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.portal.core.desk.display_names import task_title

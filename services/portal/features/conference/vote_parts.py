@@ -1,7 +1,5 @@
 """The order in which a conference's votes are planned: what is annulled, and which round follows from the counts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """The tables of a conference's votes: a table for each round, and the decisions on ties and by consent."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Lookup of the earlier log entry that the user must correct or withdraw before a refused event can be accepted."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS

@@ -4,8 +4,6 @@ Tasks that correct or withdraw a recorded event.
 They are generated from the table that lists, for each event type, how a mistake can be fixed (its remedies).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final

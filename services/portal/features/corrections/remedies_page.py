@@ -1,7 +1,5 @@
 """The page that lists the events submitted in one year or to the registry, with options to correct or withdraw each."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import date

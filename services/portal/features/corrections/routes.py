@@ -1,7 +1,5 @@
 """The routes of corrections and withdrawals."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Final
 

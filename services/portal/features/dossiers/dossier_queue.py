@@ -1,7 +1,5 @@
 """The queue of award applications (dossiers) that an authority has yet to review, and the events that record its verdicts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any, Final, NamedTuple

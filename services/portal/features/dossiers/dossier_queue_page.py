@@ -1,7 +1,5 @@
 """The page on which an authority receives, appraises or returns the dossiers of all its clusters, and signs once."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """The authority officer's view of award dossiers: each unit's documents, missing items and next steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any, Final, NamedTuple

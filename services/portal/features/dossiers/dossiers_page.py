@@ -1,7 +1,5 @@
 """The page on which the authority's officer processes award proposals, from dossier to result notice."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from fastapi import APIRouter, Response

@@ -1,7 +1,5 @@
 """The routes of award dossiers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """A unit's files for a cycle: its dossier, the missing documents and the signed documents returned to it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

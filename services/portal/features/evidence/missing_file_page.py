@@ -1,7 +1,5 @@
 """The page on which an office uploads again the files that a restore has lost."""
 
-from __future__ import annotations
-
 from fastapi import APIRouter, Response
 
 from services.portal.core.desk.request_context import ROOT, DeskPages

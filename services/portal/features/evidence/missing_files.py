@@ -5,8 +5,6 @@ Publishers resend lost events by themselves, but not the files that those events
 whether such a file was ever uploaded, or whether a lost entry took it down, so the task states both conditions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The year for which an office can upload a file now, so that the door accepts it and the log records it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The Excel validation page, which returns errors or unsigned events and neither stores nor submits anything."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from functools import partial

@@ -1,7 +1,5 @@
 """The rules that define a cycle's Excel forms, loaded from the read models."""
 
-from __future__ import annotations
-
 import json
 
 from services.reporting.projections.log.entries import snapshot_day

@@ -1,7 +1,5 @@
 """The pages for filling in a task from Excel: template download, upload and a preview that leads to the review."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 from typing import Annotated, Final, NamedTuple

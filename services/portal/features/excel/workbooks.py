@@ -1,7 +1,5 @@
 """Matching of the events parsed from an Excel file to the user's pending tasks. Each event's data prefills the form of its task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

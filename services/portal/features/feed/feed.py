@@ -1,7 +1,5 @@
 """The HTTP feed of events that were accepted and have been copied to the log's signed archive."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Iterator
 from http import HTTPStatus

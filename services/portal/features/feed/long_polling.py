@@ -1,7 +1,5 @@
 """Long polling for new events. All waiting requests share one watcher task and one read of the archive."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 from typing import Final

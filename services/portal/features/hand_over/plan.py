@@ -1,7 +1,5 @@
 """The events of a hand-over: those of the new year's Rules tab, the recognition, and the secretary's keys."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Final
 

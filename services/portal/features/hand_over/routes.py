@@ -1,7 +1,5 @@
 """The routes of the hand-over page and its review."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from typing import Annotated, Final

@@ -1,7 +1,5 @@
 """What the catalogue says about each event type. All of it is derived from the contracts."""
 
-from __future__ import annotations
-
 import inspect
 import json
 from collections.abc import Iterator, Mapping

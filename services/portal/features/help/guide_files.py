@@ -1,7 +1,5 @@
 """The office guide: the Markdown files in ``guide/``, rendered as HTML and divided into searchable sections."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

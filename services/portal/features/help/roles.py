@@ -1,7 +1,5 @@
 """The roles by which Help opens, each with the sections of the guide that it needs first."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from services.portal.core.rendering.navigation import HELP

@@ -1,7 +1,5 @@
 """The routes of Help. They are open to everybody, so they show nothing from the log but the page frame."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The authority's overview of one year: a row for each cluster, with its stage and the work that waits."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A cache for what the authority's overview must know about every cycle, although it shows only a page of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from services.reporting.projections.log.entries import snapshot_day

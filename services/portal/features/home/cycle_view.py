@@ -1,7 +1,5 @@
 """What a home screen shows of one cycle, for a member, a checker, the cluster's officers or the authority."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date

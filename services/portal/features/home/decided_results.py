@@ -1,7 +1,5 @@
 """The page of final rankings and awards, which is all that an anonymous visitor sees of a members-only installation."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from fastapi import APIRouter

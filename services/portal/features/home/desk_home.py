@@ -1,7 +1,5 @@
 """The workspace's start page, the home screen of each unit and authority, and the page of one cluster's year."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property, partial
 from typing import Annotated, Any, Final

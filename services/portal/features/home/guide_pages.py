@@ -1,7 +1,5 @@
 """The help pages of the units' web workspace."""
 
-from __future__ import annotations
-
 from fastapi import APIRouter, Response
 
 from services.portal.core.desk.request_context import (

@@ -1,7 +1,5 @@
 """The public home page: the story of each cluster's latest year, filtered by year and cluster."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Final, NamedTuple
 
 from fastapi import APIRouter, Query

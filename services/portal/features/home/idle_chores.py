@@ -1,7 +1,5 @@
 """The chores of a superior for which nobody waits, because a cluster's own office entered the step before them itself."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from services.reporting.projections.log.entries import timeline

@@ -1,7 +1,5 @@
 """The checklist that an authority follows to set up the next year."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import datetime
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The cells of a home screen's tables that show how far a unit is with a step."""
 
-from __future__ import annotations
-
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.rendering.elements import hidden, link, tag
 from services.portal.core.rendering.formatting import NOTHING, Formatter

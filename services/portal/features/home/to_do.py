@@ -1,7 +1,5 @@
 """A desk's one list of tasks, over all the years that the desk shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Where a unit stands in a year: its points against its own claim, its rank, and its awards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from decimal import Decimal

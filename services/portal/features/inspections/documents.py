@@ -1,7 +1,5 @@
 """The documents of an inspection: its plan, and the minutes signed by the team and the inspected units."""
 
-from __future__ import annotations
-
 from services.portal.papers.layout.blocks import (
     Block,
     BulletList,

@@ -1,7 +1,5 @@
 """The page on which an office reports a leaked key and revokes what came from it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import date

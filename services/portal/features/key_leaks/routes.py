@@ -1,7 +1,5 @@
 """The routes for tracing and reporting a leaked key."""
 
-from __future__ import annotations
-
 from datetime import date
 from pathlib import Path
 from typing import Final

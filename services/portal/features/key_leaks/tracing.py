@@ -1,7 +1,5 @@
 """The search for the keys, invitations and read tokens that came from a leaked key."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import partial
 from typing import Final, Literal

@@ -1,7 +1,5 @@
 """The sign-in page, which is also shown for denied requests, and the page on which an authority manages read-only tokens."""
 
-from __future__ import annotations
-
 import asyncio
 from http import HTTPStatus
 from typing import Any, Final

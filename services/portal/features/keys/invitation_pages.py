@@ -4,8 +4,6 @@ The pages on which an inviter issues invitations and an invitee accepts one.
 The secret in an invitation link never reaches the server.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Annotated, Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """The look-up by public key, with which a browser finds what a key file or a sign-in code opens."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

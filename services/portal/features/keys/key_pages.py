@@ -1,7 +1,5 @@
 """The pages for unlocking, creating, registering and revoking keys. Private keys never reach the server."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple

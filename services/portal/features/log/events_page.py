@@ -1,7 +1,5 @@
 """The list of events, whose newest page follows the log."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Annotated, Any, Final

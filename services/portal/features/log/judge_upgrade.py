@@ -1,7 +1,5 @@
 """The page on which an authority reads what changes in a newer version of the decision rules, and activates that version."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The page on which the authority records a restore of the log from a backup, or the machine's return to a snapshot."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import unicodedata

@@ -1,7 +1,5 @@
 """The routes of the log's entries, restores and versions of the decision rules."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, Final
 from urllib.parse import urlencode

@@ -1,7 +1,5 @@
 """The page for mail addresses, and the links in mails that lead to a task."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from fastapi import APIRouter, Response

@@ -1,7 +1,5 @@
 """The routes of mail addresses and the links in mails."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Sentences for yearly reports, describing a unit's good practices, inspection findings and commendations."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from services.portal.papers.layout.blocks import Block, Paragraph

@@ -1,7 +1,5 @@
 """The routes of good examples."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, Final
 

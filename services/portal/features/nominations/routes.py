@@ -1,7 +1,5 @@
 """The routes of nominations and eligibility."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """The draft of the decision by which the authority recognises the officers of a year."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """How far a cluster's hand-over to the chair of a new year has come."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import timedelta
 from functools import cached_property

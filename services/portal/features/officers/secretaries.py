@@ -1,7 +1,5 @@
 """The units whose secretaries hold an authority's keys."""
 
-from __future__ import annotations
-
 from operator import itemgetter
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The page that stands in for the tabs of a year that is not open."""
 
-from __future__ import annotations
-
 lazy from fastapi import Response
 
 from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest

@@ -1,7 +1,5 @@
 """Open data: downloads of every read-model table, with a data dictionary."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path

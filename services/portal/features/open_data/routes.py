@@ -1,7 +1,5 @@
 """The routes of open data."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The documents that start a year: the movement plan, a unit's registration and the pledge."""
 
-from __future__ import annotations
-
 from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
 from services.portal.papers.layout.blocks import (
     Annex,

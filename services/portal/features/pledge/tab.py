@@ -1,7 +1,5 @@
 """The Pledge tab: the pledge's text and targets, and when each unit registered and signed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from statistics import mode
 from typing import Final

@@ -1,7 +1,5 @@
 """The cells of a pledge's theme, text and targets."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The tasks with which a unit confirms or disputes events that someone else entered on its behalf."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from services.portal.core.desk.tasks import Task

@@ -4,8 +4,6 @@ The note that says which of a document's contents were entered from paper, and b
 The functions named ``*_log_positions`` return the log entries that one kind of document is based on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import TypeAlias
 

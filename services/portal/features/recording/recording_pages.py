@@ -1,7 +1,5 @@
 """The overview of a year's records, grants and disputes, and the page on which a unit confirms all its records at once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date
 from typing import Annotated, Final

@@ -1,7 +1,5 @@
 """The routes of recording on a unit's behalf."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, Final
 

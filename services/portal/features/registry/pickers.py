@@ -1,7 +1,5 @@
 """The search routes for pickers: search boxes that replace a drop-down or checkbox list with hundreds of choices."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final, Literal, NamedTuple
 

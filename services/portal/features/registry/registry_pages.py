@@ -1,7 +1,5 @@
 """The workspace pages that list an authority's units, clusters, keys and regulations."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any, Final, Literal
 

@@ -1,7 +1,5 @@
 """The rows of the tables that list a registry's units, clusters and keys, in name order."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from datetime import date

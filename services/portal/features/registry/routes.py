@@ -1,7 +1,5 @@
 """The routes of units and clusters."""
 
-from __future__ import annotations
-
 from operator import attrgetter, itemgetter
 from pathlib import Path
 from typing import Any, Final, NamedTuple

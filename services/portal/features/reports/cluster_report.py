@@ -1,7 +1,5 @@
 """The cluster's yearly report, assembled from its members' reports and figures."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The half-year and yearly reports of each unit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 from functools import partial

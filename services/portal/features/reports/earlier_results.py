@@ -1,7 +1,5 @@
 """The units' results for the targets as they stood on an earlier day. The read models keep only the latest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 

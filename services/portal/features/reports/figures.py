@@ -1,7 +1,5 @@
 """The figures that a cluster's members reported, with totals and the comparison with the previous year."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The points that a unit loses by submitting a report late."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """What a unit's desk and the review of the closing say about a replacement that the unit may not have meant."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 

@@ -5,8 +5,6 @@ The server writes each report's public text as a Word file. The browser adds the
 downloading them requires the user's signing key.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """The API route from which a unit's program reads its reports back."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """The pages for reading what units submitted: one submission with its receipt, one stored file, and all reports of a cycle."""
 
-from __future__ import annotations
-
 from typing import Annotated, Final
 
 from fastapi import APIRouter, Path, Query, Response

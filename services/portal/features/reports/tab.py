@@ -1,7 +1,5 @@
 """The Reports tab: when each unit's reports arrived, their files, and the results for the pledge's targets."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The cell in which the founding authority says whether opening a year activates the newest judge version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final

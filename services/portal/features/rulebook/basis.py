@@ -1,7 +1,5 @@
 """The legal basis and the date of a year's rules, which the other cells of the Rules tab copy."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from services.portal.core.workspace.cells import Cell, format_value

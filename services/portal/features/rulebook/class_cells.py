@@ -1,7 +1,5 @@
 """The cells of a year's performance classes (*xếp loại*)."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import zip_longest

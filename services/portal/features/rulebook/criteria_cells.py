@@ -1,7 +1,5 @@
 """The cells of a scoring table's criteria."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from decimal import Decimal
 from typing import Any, NamedTuple

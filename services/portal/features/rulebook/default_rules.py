@@ -4,8 +4,6 @@ The default rules that the set-up pages suggest for a new cluster: names from a 
 The figures in ``default_rules.json`` are not law. Each has a cell on the Rules tab, which the review marks as assumed.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The rules that few offices change. Each has a cell, so that its default is seen and can be changed before it is signed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from functools import reduce

@@ -1,7 +1,5 @@
 """The rules by which an office evaluates its staff and divisions, before and after it has recorded any."""
 
-from __future__ import annotations
-
 import json
 from typing import cast
 

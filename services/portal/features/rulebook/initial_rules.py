@@ -5,8 +5,6 @@ They are copied from the previous year if possible, and otherwise from the legal
 software.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date, datetime
 from typing import Any, Final, NamedTuple

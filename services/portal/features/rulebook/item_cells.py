@@ -1,7 +1,5 @@
 """The cells of a scoring table's bonus and minus items."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from itertools import count

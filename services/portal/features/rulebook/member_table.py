@@ -1,7 +1,5 @@
 """The table of a year's members, in which the authority corrects their names and when they joined and left."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Final, NamedTuple

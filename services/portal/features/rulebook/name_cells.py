@@ -1,7 +1,5 @@
 """The cells in which the authority corrects the name that a member has in a year."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.portal.core.workspace.editor import AUTHORITY, YearEditor

@@ -1,7 +1,5 @@
 """The cells of a year's chair and deputies, and of the member that records for the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The table of how a cluster is organised: its template, its officers' titles and what it votes on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """The tables of the authority's regulation: its titles, its deadlines with their extensions, and how scores are given."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, timedelta

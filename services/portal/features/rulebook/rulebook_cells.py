@@ -1,7 +1,5 @@
 """The cells of a cluster's rulebook: its scoring table, and its rules for voting and eligibility."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from decimal import Decimal

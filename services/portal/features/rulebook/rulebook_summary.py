@@ -1,7 +1,5 @@
 """A rulebook's threshold for a vote in plain words, for a user who is about to sign or apply them."""
 
-from __future__ import annotations
-
 from services.portal.core.forms.thresholds import format_proportion
 lazy from services.portal.core.rendering.formatting import Formatter
 lazy from thidua.contracts.rulebook import Question

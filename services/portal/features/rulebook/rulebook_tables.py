@@ -1,7 +1,5 @@
 """The tables of a cluster's rulebook."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The cells of one seat: its holder and, once that is typed over, whether it was a mistake or a change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from typing import Final, assert_never

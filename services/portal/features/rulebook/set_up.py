@@ -1,7 +1,5 @@
 """The Rules tab's part in setting a year up, for a page that does so without showing the tab."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """The rows in which a draft adds items to a table of the rules."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

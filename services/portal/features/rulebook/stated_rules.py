@@ -1,7 +1,5 @@
 """The rules that apply but have no cell, because only a form, a file or a program sets them. The tab states them in words."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
 from typing import get_args

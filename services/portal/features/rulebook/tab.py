@@ -1,7 +1,5 @@
 """The Rules tab: opening a year, its officers and members, the authority's regulation and the cluster's rulebook."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from typing import Final

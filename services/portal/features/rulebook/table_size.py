@@ -1,7 +1,5 @@
 """The size of a scoring table, which has to fit into one event together with the other rules."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import ceil
 from typing import Any, Final, NamedTuple

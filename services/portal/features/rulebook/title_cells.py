@@ -1,7 +1,5 @@
 """The cells that name a regulation's titles and their issuers, and add or remove a title."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any, Final

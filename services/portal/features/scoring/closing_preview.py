@@ -1,7 +1,5 @@
 """A preview of the ranking that would result if the scoring period were closed now."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The form on which one unit checks another's self-assessed score. It shows every 
 The event lists only the criteria whose points change, so a row that the checker leaves blank is not submitted.
 """
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from services.portal.core.desk.submissions import Submission, current_reports

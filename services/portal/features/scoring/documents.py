@@ -1,7 +1,5 @@
 """The scoring documents: self-score sheet, cross-check plan and minutes, and consolidated ranking."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from dataclasses import replace

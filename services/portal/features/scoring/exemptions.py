@@ -1,7 +1,5 @@
 """The deadlines from which a ranking's new members are exempt."""
 
-from __future__ import annotations
-
 from services.reporting.projections.scoring.ranking_reasons import original_exemptions
 from services.reporting.queries.scoring.score_queries import read_exemptions
 lazy from services.reporting.engine.snapshot import ReadSnapshot

@@ -1,7 +1,5 @@
 """How a unit's points differ from its own claim: each difference with its author, its reason and the unit's protests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from decimal import Decimal

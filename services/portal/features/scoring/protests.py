@@ -1,7 +1,5 @@
 """A unit's scores during the protest period: self-assessed and current points, each with its protest task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
 from typing import Any, NamedTuple

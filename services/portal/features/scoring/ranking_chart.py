@@ -5,8 +5,6 @@ Totals usually differ by a few points in a hundred, which bars from zero cannot 
 a dot for each unit on a labelled axis that spans only the scores.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from itertools import count

@@ -1,7 +1,5 @@
 """What the review of a draft says about the ranking."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from decimal import Decimal
 

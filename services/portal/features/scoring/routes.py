@@ -1,7 +1,5 @@
 """The routes of scores and the ranking."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from pathlib import Path
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """One unit's two columns of the score grid, and the facts that their values state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal

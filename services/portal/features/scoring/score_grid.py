@@ -1,7 +1,5 @@
 """The layout of the score grid: criteria against units, with totals and provisional ranks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from decimal import Decimal

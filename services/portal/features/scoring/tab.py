@@ -1,7 +1,5 @@
 """The Scores tab: a grid of criteria and units with totals and ranks, and the closing of scoring."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import partial

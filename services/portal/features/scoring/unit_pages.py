@@ -1,7 +1,5 @@
 """The pages into which the score grid of a large cluster is divided, and the units whose cells a request needs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from math import ceil
 from typing import Final

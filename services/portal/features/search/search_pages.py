@@ -1,7 +1,5 @@
 """The search page, which finds units, clusters, kinds of document and events in all years, and sections of the guide."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The forms for drafting secret ballots: one per title or office, prefilled from the log."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What secret ballots ask of an office. Its desk and its screen of the conference list the same tasks."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from services.ballots import queries as ballots

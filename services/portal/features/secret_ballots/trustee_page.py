@@ -1,7 +1,5 @@
 """The page on which a trustee makes, uses and destroys her share. Her device does the work, and checks the log itself."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from fastapi import APIRouter, Response

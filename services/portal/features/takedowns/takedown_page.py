@@ -1,7 +1,5 @@
 """The form on which an authority hides a log entry's text or removes its attached files, and undoes either action."""
 
-from __future__ import annotations
-
 import asyncio
 import unicodedata
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """Lookup of the earlier submissions to which a task responds, such as a protest, for display beside the task's form."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from services.portal.core.desk.submissions import Submission, submissions_at_positions

@@ -1,7 +1,5 @@
 """The pages for submitting several tasks at once: one shared form, then one review of all the events to sign."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection
 from typing import Annotated, Final

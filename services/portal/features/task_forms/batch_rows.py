@@ -1,7 +1,5 @@
 """The list on a batch's form: which tasks start ticked, and what each row says."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from services.portal.core.desk.display_names import task_title

@@ -4,8 +4,6 @@ Migration of saved, unsent form input to a form that has changed since the input
 A task's name is a hash of its fixed fields, so it changes with a new rulebook and when a release adds a field.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Final
 

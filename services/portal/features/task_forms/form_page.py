@@ -1,7 +1,5 @@
 """A task's form: its initial values, its submission and its errors."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import datetime
 from typing import Annotated, Final

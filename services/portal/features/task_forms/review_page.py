@@ -1,7 +1,5 @@
 """The review page, on which a user checks an event and signs it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

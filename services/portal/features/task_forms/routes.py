@@ -1,7 +1,5 @@
 """The routes of the form and review of any task, alone or in a batch."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

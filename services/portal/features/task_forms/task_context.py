@@ -1,7 +1,5 @@
 """The template variables that a task's form and its review share."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.portal.core.desk.request_context import (

@@ -6,8 +6,6 @@ ballot has no box to unseal. Personal names and the document's number and date a
 filled in by hand.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal

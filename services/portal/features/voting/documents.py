@@ -1,7 +1,5 @@
 """The counting minutes of a ballot as a document, with figures from the log and blanks to fill in by hand."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Final

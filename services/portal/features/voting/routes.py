@@ -1,7 +1,5 @@
 """The routes of ballots and their counting."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Any, Final
 

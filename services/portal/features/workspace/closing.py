@@ -1,7 +1,5 @@
 """The closing of the year, which is the last thing that a draft plans."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

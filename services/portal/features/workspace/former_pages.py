@@ -1,7 +1,5 @@
 """The addresses of the forms that the year's tables replaced. Bookmarks, mails and saved drafts still use them."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Annotated, Final
 

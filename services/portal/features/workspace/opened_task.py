@@ -1,7 +1,5 @@
 """The task that a unit opened on a short page: what its draft records, and whether that completes the task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

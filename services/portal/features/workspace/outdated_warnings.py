@@ -1,7 +1,5 @@
 """The results that a draft would outdate: the review warns of them, unless the log's rules could not mark them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

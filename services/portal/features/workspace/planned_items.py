@@ -1,7 +1,5 @@
 """The events of a draft in the user's words, for a short page and its receipt."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from services.portal.core.signing.batch_review import event_title

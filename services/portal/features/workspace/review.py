@@ -1,7 +1,5 @@
 """The review of a year's draft: what changes, what follows from it, and the events to sign."""
 
-from __future__ import annotations
-
 import json
 from hashlib import sha256
 from typing import Any, NamedTuple

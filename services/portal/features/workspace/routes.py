@@ -1,7 +1,5 @@
 """The routes of a year's tabs: public for readers, and below the desk for whoever edits them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from pathlib import Path

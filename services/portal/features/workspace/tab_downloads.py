@@ -1,7 +1,5 @@
 """The downloads of a tab's tables, made from the cells that its public page shows."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal

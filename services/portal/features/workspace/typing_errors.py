@@ -1,7 +1,5 @@
 """The plan of a draft as a typing error. The judges decide whether it is one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from textwrap import shorten

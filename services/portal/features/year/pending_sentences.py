@@ -1,7 +1,5 @@
 """The sentences that say what a year is waiting for, and whose reports were late."""
 
-from __future__ import annotations
-
 from services.portal.core.rendering.fragments import Fragment, Part, element, join, separated
 lazy from services.portal.core.rendering.formatting import Formatter
 lazy from services.reporting.queries.progress import Board, PendingStep

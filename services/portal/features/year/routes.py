@@ -1,7 +1,5 @@
 """The routes of a cycle's progress, as a whole and for each unit."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 from typing import Any, Final

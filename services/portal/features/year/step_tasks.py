@@ -1,7 +1,5 @@
 """The link between the steps on the progress board and the tasks that complete them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final

@@ -1,7 +1,5 @@
 """The work that is still open in a year, which the authority sees before closing it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

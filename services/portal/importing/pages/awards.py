@@ -1,7 +1,5 @@
 """The reader of the awards that units received before the log existed: one row per award, or one column per year."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """The reader of the performance classes that the text around a scoring table states."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from decimal import Decimal

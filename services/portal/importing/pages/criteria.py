@@ -1,7 +1,5 @@
 """The reader of a scoring table: criteria with their codes, headings, guidance and checked sums."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The empty sheet of an import, whose columns are read without a question."""
 
-from __future__ import annotations
-
 import io
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The state of an import between requests. The server stores nothing, so the page carries the files' text and the user's answers."""
 
-from __future__ import annotations
-
 import unicodedata
 import zlib
 from base64 import urlsafe_b64decode, urlsafe_b64encode

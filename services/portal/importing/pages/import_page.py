@@ -1,7 +1,5 @@
 """The import pages, on which a user uploads files or pastes rows, and reviews how they were read."""
 
-from __future__ import annotations
-
 import asyncio
 import unicodedata
 from collections.abc import Callable, Mapping, Sequence

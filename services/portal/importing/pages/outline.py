@@ -1,7 +1,5 @@
 """The lines of a scoring table or score sheet, as a tree of headings and criteria with its totals."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

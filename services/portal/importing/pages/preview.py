@@ -1,7 +1,5 @@
 """The interface between the import page and each kind of table that can be imported."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The imports into an authority's registry, which are signed as batches: units and clusters, and past awards."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping

@@ -1,7 +1,5 @@
 """The rounding of scores that formulas computed, and its effect on the order of the units."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Mapping
 from decimal import ROUND_HALF_UP, Decimal, InvalidOperation

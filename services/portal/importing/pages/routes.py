@@ -1,7 +1,5 @@
 """The routes of the import of offices' own tables."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

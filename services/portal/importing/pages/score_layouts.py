@@ -5,8 +5,6 @@ Criteria run down the rows, with one or two columns for each unit or a column th
 run across, with one or two rows for each unit.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator, Mapping, Sequence
 from decimal import Decimal

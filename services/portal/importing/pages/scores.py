@@ -1,7 +1,5 @@
 """The reader of score sheets. It matches their lines to the year's criteria, and checks their totals and ranks."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The spelling in a sentence of a name that a file writes in capitals."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The units to which a table's titles, section headings or column of units assign its targets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

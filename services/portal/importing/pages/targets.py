@@ -1,7 +1,5 @@
 """The reader of a pledge's targets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The reader of an imported list of units and their clusters. It generates codes and short names where the list has none."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect
 from collections import Counter

@@ -1,7 +1,5 @@
 """The imports into a cluster's year: its scoring table, its pledge's targets and its scores. They fill the draft and sign nothing."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress

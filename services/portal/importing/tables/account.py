@@ -5,8 +5,6 @@ A reader marks the cells that it has understood. Whatever it leaves unmarked is 
 nobody foresaw cannot lose a value unnoticed. Each choice that a reader makes is a control on the review page.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence

@@ -22,8 +22,6 @@ The keys of the user's answers on the review page, which form one flat mapping o
 ``ROW`` is a ``Grid.row_name``, so a key stays the same when a row above it is split.
 """
 
-from __future__ import annotations
-
 from hashlib import sha256
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The reader of titles, headings and sheets' names, and of the decisions that they cite."""
 
-from __future__ import annotations
-
 import re
 from typing import Final, NamedTuple
 

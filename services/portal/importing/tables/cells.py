@@ -1,7 +1,5 @@
 """Grids of text, the values in their cells, and problems that name a cell."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from decimal import ROUND_HALF_UP, Decimal

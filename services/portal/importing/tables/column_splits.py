@@ -1,7 +1,5 @@
 """The split of a column that holds two fields, such as "Kế toán, Phòng Tài vụ", once for all its rows."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping
 from typing import Final

@@ -1,7 +1,5 @@
 """The changes that the user makes to a grid before it is read: added columns, joined and split rows, and edited cells."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from itertools import accumulate

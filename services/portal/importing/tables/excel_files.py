@@ -1,7 +1,5 @@
 """Workbook uploads: limited in size and time, parsed on the server and never stored."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Finding the tables in an upload, and choosing those that are read."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 

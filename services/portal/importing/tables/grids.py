@@ -1,7 +1,5 @@
 """The conversion of an uploaded file into grids of plain text. No other module of this package sees a file's bytes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from datetime import date

@@ -1,7 +1,5 @@
 """The header of a table: its rows, and the field that each column's heading names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache

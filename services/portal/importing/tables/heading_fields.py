@@ -1,7 +1,5 @@
 """The fields that a sheet's name, a title or a heading fills for the rows under it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final, NamedTuple

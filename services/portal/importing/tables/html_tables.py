@@ -1,7 +1,5 @@
 """The tables of an HTML fragment, which is what Word, Excel and browsers put on the clipboard."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from html.parser import HTMLParser

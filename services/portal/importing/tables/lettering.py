@@ -1,7 +1,5 @@
 """The text that a reader sees: symbol fonts, raised characters, and the legacy Vietnamese fonts TCVN3 and VNI."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Collection, Sequence

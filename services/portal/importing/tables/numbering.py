@@ -1,7 +1,5 @@
 """The numbering of Vietnamese documents (``A``, ``I``, ``1.1``, ``a)``, ``-``) and the outline that it describes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The portal's parsers of uploaded files, and the functions that run them in the limited subprocess."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace

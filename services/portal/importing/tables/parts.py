@@ -1,7 +1,5 @@
 """Whether several sheets or tables are the parts of one list."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Final

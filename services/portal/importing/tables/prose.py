@@ -1,7 +1,5 @@
 """The difference between text that only labels a table, and a remark that may change what the table means."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Sequence
 from typing import Final

@@ -4,8 +4,6 @@ The review of an upload: it is read with a guess filled in for each doubt, so th
 Structure comes first. While a table, column or row is in doubt, the doubts about values are held back.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """The cell comments of an .xlsx file, by sheet."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The effect of fonts on what the cells of an .xlsx or .ods file show: struck-out, raised and symbol text."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 from xml.etree.ElementTree import Element, ParseError, fromstring, tostring

@@ -1,7 +1,5 @@
 """A review as the page shows it: each source table with the state of every cell, and each control at its place."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

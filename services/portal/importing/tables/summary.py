@@ -1,7 +1,5 @@
 """The summary of an import: for each table its title, what is used, and what is not."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
 

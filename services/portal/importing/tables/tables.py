@@ -1,7 +1,5 @@
 """A table of an upload: its header, the meaning of each column, and the rows that carry data."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

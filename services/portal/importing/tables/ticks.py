@@ -1,7 +1,5 @@
 """The cells that tick their column, or leave its box empty."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -1,7 +1,5 @@
 """What the titles of a table say about its year and its cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

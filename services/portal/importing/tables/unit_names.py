@@ -1,7 +1,5 @@
 """The recognition of a unit in a file's name or title, where offices write it in full, in short or by initials."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@ The parsers of the values that cells and headings state in words. Each returns i
 A reader passes that rest to the next parser, and finally to ``unknown_words``. Whatever is left then is a question.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """A Word equation (ECMA-376 part 1, 22.1) as one line of text, such as ``2/3``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Final

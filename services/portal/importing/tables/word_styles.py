@@ -1,7 +1,5 @@
 """The formatting that a Word document's styles give to a run or a paragraph (ECMA-376 part 1, 17.7)."""
 
-from __future__ import annotations
-
 from typing import Final
 lazy from xml.etree.ElementTree import Element
 

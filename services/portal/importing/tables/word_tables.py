@@ -1,7 +1,5 @@
 """The tables of a Word document (ECMA-376 part 1, 17.4), with the automatic numbering that Word displays (17.9)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """Amounts of money in Vietnamese words."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from thidua.text import display_number

@@ -1,7 +1,5 @@
 """What documents compute from archived log entries, such as the hash of a counted secret ballot's export file (``.bel``)."""
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass

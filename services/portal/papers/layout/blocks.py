@@ -1,7 +1,5 @@
 """The format-independent building blocks of an official document, shared by the Word, Excel and HTML renderers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """The paragraphs, lists and sections of a document's body, and the document that they form."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ The order of the lines follows Nghị định 85/2014/NĐ-CP, art. 30. Each line
 page, so that it meets its space on a blank and can still be edited in Word.
 """
 
-from __future__ import annotations
-
 import io
 import unicodedata
 import zipfile

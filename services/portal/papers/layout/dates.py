@@ -1,7 +1,5 @@
 """Dates and times as official documents write them."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

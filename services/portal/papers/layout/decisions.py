@@ -1,7 +1,5 @@
 """The wording that all requests for awards and all decisions on them share, which follows from who confers a title."""
 
-from __future__ import annotations
-
 from services.portal.papers.layout.amounts import amount_with_words
 from services.portal.papers.layout.blocks import Block, Paragraph
 from services.portal.papers.layout.signatures import authority_signature_blocks

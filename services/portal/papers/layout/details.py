@@ -6,8 +6,6 @@ noted, so a form lists exactly what its documents print. The texts include perso
 request, and are never stored or logged.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping

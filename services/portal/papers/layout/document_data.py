@@ -1,7 +1,5 @@
 """What the builder of a document reads: the year's names, members, rules and results on the document's date."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime

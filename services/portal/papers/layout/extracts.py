@@ -1,7 +1,5 @@
 """The mark on the paper of a recorded decision that has further recipients, such as those of another cluster or title."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The data of a year's documents as they stood at earlier log positions."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Sequence
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """The legal texts that a document cites."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from typing import Final

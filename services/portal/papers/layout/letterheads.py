@@ -1,7 +1,5 @@
 """The letterhead of a cluster, a unit or an authority: its name, the number, and the place and date of issue."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from services.portal.papers.layout.blocks import Letterhead, place_and_date

@@ -1,7 +1,5 @@
 """What minutes say about a meeting: when and where it was held, who presided and who was absent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import Literal

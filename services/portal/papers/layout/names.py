@@ -1,7 +1,5 @@
 """Names as a phrase, and as part of a key."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

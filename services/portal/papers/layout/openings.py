@@ -1,7 +1,5 @@
 """What precedes the body of each kind of document: letterhead, title, addressee and legal bases."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from typing import Final

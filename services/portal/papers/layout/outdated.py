@@ -1,7 +1,5 @@
 """The warning in a document whose results are outdated."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from services.portal.papers.layout.blocks import Paragraph

@@ -1,7 +1,5 @@
 """Helpers for office files: XML-safe text, and ZIP archives that do not depend on the clock or the zlib build."""
 
-from __future__ import annotations
-
 import io
 import unicodedata
 import zipfile

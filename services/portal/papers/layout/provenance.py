@@ -1,7 +1,5 @@
 """The origin of a document's figures, with which an auditor verifies them against the log."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """The heights that wrapped texts need in a worksheet, and the division of a text that is too high for one row."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from typing import Final
 

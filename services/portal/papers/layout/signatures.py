@@ -1,7 +1,5 @@
 """The signature areas of documents. They ask for the signers' names and positions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from services.portal.papers.layout.blocks import Block, Signature, Signatures

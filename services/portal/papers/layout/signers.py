@@ -1,7 +1,5 @@
 """Who signs for a public body, and how its documents are headed, derived from the body's name."""
 
-from __future__ import annotations
-
 import re
 from typing import Final, NamedTuple
 

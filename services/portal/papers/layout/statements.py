@@ -1,7 +1,5 @@
 """What a document states, in a form in which two of its versions can be compared."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

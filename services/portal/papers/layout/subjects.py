@@ -5,8 +5,6 @@ A subject is what a document is about, such as a unit, a ballot or the whole yea
 that listing the documents is fast.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Reproducible Word rendering of official documents, laid out as Nghị định 30/2020/NĐ-CP, Phụ lục I requires."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Sequence

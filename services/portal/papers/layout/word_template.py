@@ -1,7 +1,5 @@
 """The blank Word template: page, typeface and styles as set by Nghị định 30/2020/NĐ-CP, Phụ lục I."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Mapping
 from functools import cache

@@ -4,8 +4,6 @@ Excel rendering of the official documents that are lists.
 The output is reproducible. Each sheet uses the column widths of the table on it.
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Iterable, Iterator, Sequence

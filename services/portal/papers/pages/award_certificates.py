@@ -1,7 +1,5 @@
 """The certificates of the awards and commendations that a cycle's log records as decided."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The catalogue of a cycle's official documents: each kind's URL code, names, subjects and builder."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """The routes that print certificates and the printer's calibration page."""
 
-from __future__ import annotations
-
 from typing import Annotated, Final
 
 from fastapi import APIRouter, Depends, Query, Request

@@ -1,7 +1,5 @@
 """The Documents tab's forms, whose fields are the blanks that each listed document asks for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

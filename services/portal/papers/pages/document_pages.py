@@ -1,7 +1,5 @@
 """The routes for drafts of official documents, as printable pages and as editable office files."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Query, Request

@@ -1,7 +1,5 @@
 """A unit's dossier as a ZIP archive: its uploads, the generated documents and an index with hashes and missing items."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256

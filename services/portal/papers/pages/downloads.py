@@ -1,7 +1,5 @@
 """What the routes of office files share: the details in a request's body, and the response."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from fastapi import Depends, Request, Response

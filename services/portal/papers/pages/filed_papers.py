@@ -4,8 +4,6 @@ The rule for filed papers: one is outdated if and only if it would now state som
 The paper is built as of both times and compared, so the rule needs no list of the values that each kind prints.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import dataclass, replace

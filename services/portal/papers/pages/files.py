@@ -1,7 +1,5 @@
 """Export of documents as editable files: Word for all of them, and Excel as well for lists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

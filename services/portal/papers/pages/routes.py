@@ -1,7 +1,5 @@
 """The routes of the drafts of official documents and of certificates."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

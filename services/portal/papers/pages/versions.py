@@ -1,7 +1,5 @@
 """The log positions at which a paper's record was corrected. Each one begins a version with its own number and date."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from services.reporting.projections.log.corrections import replacements_at_positions

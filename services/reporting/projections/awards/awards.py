@@ -1,7 +1,5 @@
 """The awards read model: the cluster's proposals, the authority's decisions, and the reward money."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.reporting.engine.columns import (

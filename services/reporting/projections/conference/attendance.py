@@ -5,8 +5,6 @@ A new list applies from then on. A correction, or a list that is entered afterwa
 of the latest one, as it does when the judge rechecks a result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from itertools import pairwise

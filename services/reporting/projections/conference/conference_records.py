@@ -1,7 +1,5 @@
 """The read model of what a secretary enters about a conference: the final vote counts, the discussion and the conclusions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from services.reporting.engine.columns import (

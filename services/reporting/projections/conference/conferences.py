@@ -1,7 +1,5 @@
 """The conferences read model: status, attendance, counting board, accepted ranking and minutes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The effect of a corrected opening on the dates of what the conference did that day."""
 
-from __future__ import annotations
-
 from typing import Final
 
 lazy from sqlalchemy import Table

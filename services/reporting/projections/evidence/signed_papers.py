@@ -1,7 +1,5 @@
 """The read model of uploaded signed documents, each linked to the event from which it was generated."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from services.reporting.engine.columns import (

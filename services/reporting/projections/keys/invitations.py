@@ -1,7 +1,5 @@
 """The invitations read model: whom each invitation is for, and whether and when it was used."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, fields
 from datetime import datetime, timedelta
 from typing import Literal

@@ -1,7 +1,5 @@
 """The read model of signing keys: each key's owner, its validity period and the latest events that it signed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any

@@ -6,8 +6,6 @@ table is append-only. Queries reconstruct each item's history, so that applying 
 reads.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The table of all log entries, and the date of a snapshot. It imports no other read model, so that every query can use it."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from services.reporting.engine.columns import (

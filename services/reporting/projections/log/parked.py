@@ -1,7 +1,5 @@
 """The read model of log entries that were skipped (parked) because they could not be applied to the read models."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The read model of refused events: log position, publisher, reason and suggested fix, but never the event's data."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -5,8 +5,6 @@ Every row is keyed by the log position of its entry and is never changed. A quer
 so an entry's text can be hidden when it is read, by its position, without rebuilding the index.
 """
 
-from __future__ import annotations
-
 from typing import Final, get_args
 
 from services.reporting.engine.columns import (

@@ -1,7 +1,5 @@
 """The sentences of the entries whose own fields do not tell all that is needed to describe them truly."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The timeline read model: one row per log entry, with the facts needed to describe the entry in a sentence."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, datetime

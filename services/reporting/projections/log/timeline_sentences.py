@@ -1,7 +1,5 @@
 """Rendering of timeline entries as sentences, with localised names, dates, numbers and titles."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from contextlib import suppress

@@ -4,8 +4,6 @@ The read model of who currently leads a cluster and presides over its conference
 It applies the same rules as the services that validate events.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date

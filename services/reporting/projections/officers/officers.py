@@ -1,7 +1,5 @@
 """The read model of each year's chair and deputies: when they were elected or appointed, recognised or refused, and when a term was ended."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import Any

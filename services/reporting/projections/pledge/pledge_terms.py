@@ -5,8 +5,6 @@ It is separate from the pledges read model because the hashes (fingerprints) of 
 published, and adding data to those tables would change them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from services.reporting.engine.columns import (

@@ -1,7 +1,5 @@
 """The read model of pledges: their drafts, signatures, targets and results, and the launch of the year's campaign."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.reporting.engine.columns import (

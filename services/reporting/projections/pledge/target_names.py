@@ -1,7 +1,5 @@
 """The names and kinds of the targets in every draft of a pledge, for describing earlier log entries."""
 
-from __future__ import annotations
-
 from services.reporting.projections.pledge.pledges import drafts
 from thidua.contracts.pass_fail import is_pass_fail_limit
 lazy from services.reporting.engine.snapshot import ReadSnapshot

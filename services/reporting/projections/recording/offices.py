@@ -1,7 +1,5 @@
 """The read model of the offices that keep the records with an authority's key."""
 
-from __future__ import annotations
-
 from functools import partial
 from operator import itemgetter
 from typing import NamedTuple

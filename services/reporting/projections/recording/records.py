@@ -1,7 +1,5 @@
 """The read model of events that were entered from paper documents, and of the units' confirmations and disputes of them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import date

@@ -4,8 +4,6 @@ The names of units and titles that changed after a year's first result.
 No judge can tell every slip from another name, so readers are shown the former name too.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass

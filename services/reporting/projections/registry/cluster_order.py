@@ -1,7 +1,5 @@
 """The order in which clusters, and their years, are listed: by name, so that ``Cụm V`` precedes ``Cụm IX``."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from services.reporting.engine.name_order import sorted_by_name

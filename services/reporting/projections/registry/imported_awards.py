@@ -1,7 +1,5 @@
 """The read model of the awards that units received before the log existed, as their authority imported them."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from services.reporting.engine.columns import (

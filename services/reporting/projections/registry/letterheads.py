@@ -1,7 +1,5 @@
 """The letterheads read model: each unit's parent body, document-number symbol and place of issue."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from services.reporting.engine.columns import (

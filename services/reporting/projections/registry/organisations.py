@@ -1,7 +1,5 @@
 """The read model of each cluster's organisation by year: its office titles and the terminology of its pages."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from services.reporting.engine.columns import (

@@ -5,8 +5,6 @@ It is separate from the units read model because the hashes (fingerprints) of th
 and adding data to those tables would change them.
 """
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     code_column,
     date_column,

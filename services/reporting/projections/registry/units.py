@@ -1,7 +1,5 @@
 """The units read model: names over time, predecessors and successors, cluster memberships and delegates."""
 
-from __future__ import annotations
-
 from datetime import date
 from operator import itemgetter
 from typing import Any

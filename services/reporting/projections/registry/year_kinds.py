@@ -1,7 +1,5 @@
 """Queries for the kind of year that a stored number stands for: in a cluster, in an office's records and in an event."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date
 from typing import Any, Final, NamedTuple

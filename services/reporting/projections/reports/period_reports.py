@@ -1,7 +1,5 @@
 """The read model of reports for cluster-defined periods, such as quarters: the latest per unit and period."""
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     code_column,
     define_table,

@@ -4,8 +4,6 @@ The table of units' half-year and yearly reports, with the event handlers that f
 They are registered in the scores read model. Moving them to another would change the fingerprints.
 """
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     code_column,
     define_table,

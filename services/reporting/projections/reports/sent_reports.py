@@ -5,8 +5,6 @@ It is updated before the cycles and scores read models, because they call :func:
 the report that remains after a withdrawal.
 """
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     code_column,
     define_table,

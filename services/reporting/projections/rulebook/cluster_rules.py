@@ -1,7 +1,5 @@
 """The read model of rules that apply to some clusters only: regulations for a group, and extended deadlines."""
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     code_column,
     date_column,

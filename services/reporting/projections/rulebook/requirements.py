@@ -1,7 +1,5 @@
 """The read model of the documents that the authority requires in a year's award dossiers."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from services.reporting.engine.columns import (

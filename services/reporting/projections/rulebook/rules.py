@@ -1,7 +1,5 @@
 """The rules read model: holiday calendars, base salary, the authority's regulation and the cluster's rulebook."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The ranking read model: each version's self-assessed and verified points, bonuses, deductions and ranks."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """The read model of the reasons for each unit's points, as they were when each version of the ranking was made."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The changes to a unit's points for a scoring criterion, such as by a cross-check or a review, and which change applies."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from services.reporting.projections.scoring.scores import (

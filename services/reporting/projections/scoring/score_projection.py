@@ -1,7 +1,5 @@
 """The event handlers that fill the tables of the scores read model."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from decimal import Decimal
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The tables of the scores read model: units' evidence and self-assessments, and the cross-checks, adjustments and protests."""
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     code_column,
     date_column,

@@ -4,8 +4,6 @@ The read model of secret ballots: their setup, voter credentials, hashes of vote
 It never contains a voter's choice, because the log does not.
 """
 
-from __future__ import annotations
-
 from itertools import count
 
 from services.reporting.engine.columns import (

@@ -1,7 +1,5 @@
 """The ballots read model: nominations, ballots, the votes and counts, and each ballot's outcome."""
 
-from __future__ import annotations
-
 from services.reporting.engine.columns import (
     boolean_column,
     code_column,

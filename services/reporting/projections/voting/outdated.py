@@ -1,7 +1,5 @@
 """Outdated results: those whose basis has changed. Pages, JSON, documents and ``explain`` take their marks from here."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from math import inf

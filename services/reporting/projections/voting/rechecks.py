@@ -1,7 +1,5 @@
 """The read model of what the judges found when they compared results with the facts, and of what a correction leaves as it is."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.reporting.engine.columns import (

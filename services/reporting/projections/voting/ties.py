@@ -1,7 +1,5 @@
 """The read model of ballot ties that the ranking did not break: the tied units, the open places and the decision."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from services.reporting.engine.columns import (

@@ -1,7 +1,5 @@
 """The cycles read model: the steps that each unit has completed in a year, and the cluster's milestones."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Final, cast
 

@@ -1,7 +1,5 @@
 """Queries on the awards read model."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple

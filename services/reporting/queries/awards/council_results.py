@@ -1,7 +1,5 @@
 """The council's vote on each award, with the rule by which it passes."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import NamedTuple
 

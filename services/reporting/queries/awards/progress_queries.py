@@ -1,7 +1,5 @@
 """The queries that load the state of a year's awards; :func:`award_progress` computes it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import date
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The counts of all awards in force, from every read model that has some."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """The current holders of a cluster's titles, such as a flag that passes from one year's winner to the next."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Queries for the kind of a cycle's meetings, and for the milestones that only the year-end conference reaches."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The files that events cite, but that the log does not list as stored."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from services.reporting.projections.scoring.scores import evidence

@@ -1,7 +1,5 @@
 """Queries for the timeline's derived events, which the services publish themselves."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from sqlalchemy import select

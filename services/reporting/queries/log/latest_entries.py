@@ -1,7 +1,5 @@
 """The positions of the latest recorded entries, from which a page can tell whether it may have changed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from sqlalchemy import func, select

@@ -1,7 +1,5 @@
 """The entries that a restore lost and their publishers sent again."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Queries on the search read model. Results that contain the whole query as a phrase come first."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from functools import cache
 from typing import NamedTuple

@@ -4,8 +4,6 @@ An index from each cycle or registry (an event's *subject*) to the log positions
 It is built from the timeline read model.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Mapping, Sequence
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The sentences with which pages and mail tell of a vacated seat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple, assert_never
 

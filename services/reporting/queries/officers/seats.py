@@ -1,7 +1,5 @@
 """Queries for the standing of a year's seats, and for the list of its officers that follows from it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """What a unit's result counts for against a target of the pledge."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Which text of a pledge applies in a year, and from when it is in force."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from services.reporting.projections.officers.leadership import judge_versions

@@ -1,7 +1,5 @@
 """Queries on the pledges read model: the text, the signatures, and the targets with their revisions and results."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from math import inf

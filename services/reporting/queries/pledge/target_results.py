@@ -1,7 +1,5 @@
 """The value that counts for each unit and target, which it gave either as a result or as a figure of its report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import date
 from decimal import Decimal

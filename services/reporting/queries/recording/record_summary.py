@@ -1,7 +1,5 @@
 """The query that summarises how many of a cycle's events were entered by others on the units' behalf."""
 
-from __future__ import annotations
-
 from collections.abc import Container
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """What the name of a public body tells: the title of its head, and the body above it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple

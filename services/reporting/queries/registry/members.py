@@ -1,7 +1,5 @@
 """A cluster's members and the dates of its years. The judges' own functions answer, from a snapshot's rows."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date
 

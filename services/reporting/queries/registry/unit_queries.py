@@ -1,7 +1,5 @@
 """Queries on the units read model: a unit with its history, names on a given date, and a cluster's members."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass

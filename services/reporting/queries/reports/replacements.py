@@ -4,8 +4,6 @@ The replacements that a unit may not have meant: by an older submission or withd
 Before judge version 12, an event that waited in a program's outbox could replace what a clerk sent meanwhile.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from decimal import Decimal
 from typing import NamedTuple

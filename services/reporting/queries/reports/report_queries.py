@@ -1,7 +1,5 @@
 """Whether and when a unit submitted a report. As for the judge, one without content counts from its date."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from services.reporting.projections.evidence.signed_papers import signed_papers

@@ -1,7 +1,5 @@
 """The body that confers each title."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from services.reporting.projections.recording.offices import find_office

@@ -1,7 +1,5 @@
 """Queries on the scores read model: a unit's points by criterion, its reports and its evidence files."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from dataclasses import dataclass, field
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """A unit's self-score with the bonus that it claims, as the grid, the Progress tab and the signed sheet show it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The figures by which a tie-break rule put one unit above another with the same total."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple

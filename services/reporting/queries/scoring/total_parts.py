@@ -1,7 +1,5 @@
 """The parts of a unit's total that nobody entered as its points, without which a table of those would not add up."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Queries on secret ballots: their setup, the hashes of the encrypted votes and the progress of key generation."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Final
 

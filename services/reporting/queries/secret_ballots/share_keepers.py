@@ -1,7 +1,5 @@
 """The offices that took an authority's shares of a ballot's key, by signing with the authority's key."""
 
-from __future__ import annotations
-
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.secret_ballots.secret_ballots import elections

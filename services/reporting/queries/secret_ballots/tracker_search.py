@@ -1,7 +1,5 @@
 """Lookup of an encrypted vote by its tracker (fingerprint): whether it is in the ballot box and still counts."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Final, Literal

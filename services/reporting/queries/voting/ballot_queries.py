@@ -1,7 +1,5 @@
 """Queries on the ballots read model: ballots, their votes and counts, and nominations."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from operator import itemgetter

@@ -1,7 +1,5 @@
 """Sentences that describe a ballot's outcome, shared by the pages, the minutes and mail."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Who was eligible for each title when the cluster decided on it, which a later change of the facts does not alter."""
 
-from __future__ import annotations
-
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.nominations import eligibility_changes
 from services.reporting.projections.voting.ballots import ballots

@@ -1,7 +1,5 @@
 """A ballot's slips, which its tally does not tell apart from written opinions and from units that had no slip."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from services.reporting.queries.secret_ballots.secret_queries import registered_units

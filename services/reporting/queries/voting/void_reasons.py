@@ -1,7 +1,5 @@
 """The English for the reasons with which the judge voids a ballot. The log has them only as Vietnamese text."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The units that a year concerns: those that took part, those that can act, and those that are told of an event."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The queries that load progress boards; :mod:`services.reporting.queries.progress` computes them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date, datetime
 

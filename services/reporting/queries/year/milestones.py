@@ -1,7 +1,5 @@
 """A year's milestones, dated by their acts instead of the day on which somebody entered them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import Final

@@ -1,7 +1,5 @@
 """Checks of the commit point and host settings, which run before Compose stops or starts anything."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from services.common.installation.home_folder import RECORD

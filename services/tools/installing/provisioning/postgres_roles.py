@@ -1,7 +1,5 @@
 """The SQL that creates the database of the read models and its roles."""
 
-from __future__ import annotations
-
 from typing import Final
 from urllib.parse import quote
 

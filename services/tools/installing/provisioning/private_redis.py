@@ -1,7 +1,5 @@
 """The embedded Redis server of ``thidua serve`` and the demo."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from pathlib import Path
 

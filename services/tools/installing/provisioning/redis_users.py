@@ -1,7 +1,5 @@
 """The Redis users of the processes, publishers and subscribers, and the access list that holds their permissions."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -4,8 +4,6 @@ The Redis and Sentinel settings of an installation on three or more hosts.
 Replication only shortens an outage. The commit point is what prevents a failover from losing entries.
 """
 
-from __future__ import annotations
-
 import hmac
 from dataclasses import dataclass
 from hashlib import sha256

@@ -5,8 +5,6 @@ Each secret is a file in one folder, readable only by the user that needs it. Ex
 access list is regenerated from the existing passwords, so that a new release's permissions take effect.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace

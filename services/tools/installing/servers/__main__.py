@@ -1,7 +1,5 @@
 """``python -m services.tools.installing.servers``: the Makefile's way to get a Redis or Valkey server."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Annotated
 

@@ -5,8 +5,6 @@ py-rattler resolves the channel's name, checks each SHA-256 and relocates the fi
 leaves that library out, so it cannot download anything.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The lock file: the exact conda packages of each server, by platform."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Final
 

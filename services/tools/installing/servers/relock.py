@@ -5,8 +5,6 @@ To upgrade a server, edit its ``version`` in the lock file first. A platform for
 has no build is reported and left out.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 import typer

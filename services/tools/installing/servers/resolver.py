@@ -1,7 +1,5 @@
 """Lookup of the packages of a server version, with their hashes, in a conda channel's index."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from rattler import GenericVirtualPackage, PackageName, Subdir, Version, solve

@@ -1,7 +1,5 @@
 """``thidua log set-up`` initialises a log from a browser form; ``thidua log invite`` issues another link."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import sys

@@ -1,7 +1,5 @@
 """Initialisation of a log together with its recording office and the invitation for its first user."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from pathlib import Path

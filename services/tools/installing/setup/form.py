@@ -1,7 +1,5 @@
 """The temporary web server whose set-up form asks the first user for the authority, the recording office and who may read the site."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import socket

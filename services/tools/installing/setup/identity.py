@@ -1,7 +1,5 @@
 """The permanent identity of a log: its name, and its authority's name and code."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Publishing an invitation with the root key, and the lines that give the operator a link."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from services.tools.refusals import describe_refusal

@@ -1,7 +1,5 @@
 """The file ``reporting.pem`` in a log's home folder, and the installation of the list of its public keys."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

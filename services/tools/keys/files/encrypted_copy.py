@@ -5,8 +5,6 @@ GnuPG opens it too. The age library was not chosen because it sizes scrypt by th
 exceed a container's memory, and a slower machine may refuse the file.
 """
 
-from __future__ import annotations
-
 import io
 import tarfile
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The tests of a log's private keys that ``thidua restore`` and ``thidua backup --check`` share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path

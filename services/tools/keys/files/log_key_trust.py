@@ -4,8 +4,6 @@ The choice of the checkpoint keys that an operator's command trusts.
 An archive's own list of keys is never believed. It can only stop a command, or offer a key to compare with the paper.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The key with which the operator signs for the authority: the log's first key, or one that has taken its place."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager

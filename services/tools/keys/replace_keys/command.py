@@ -1,7 +1,5 @@
 """``thidua replace-keys``: the command that replaces every key and password that somebody could have taken from the server."""
 
-from __future__ import annotations
-
 import os
 from contextlib import ExitStack
 from pathlib import Path

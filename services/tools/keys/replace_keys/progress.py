@@ -1,7 +1,5 @@
 """The record of an unfinished replacement, from which the next run goes on."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 from pathlib import Path
 from typing import Self

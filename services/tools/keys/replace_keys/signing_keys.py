@@ -4,8 +4,6 @@ The replacement of the root key and the door's key on a running system.
 Each key is stored before it is registered, and each run finds what remains from the log and the files.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path

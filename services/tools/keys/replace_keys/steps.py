@@ -1,7 +1,5 @@
 """The steps of a replacement that follow its plan. They are those of ``log replace-keys`` and ``backups copy-keys``."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """The installations whose keys are replaced: a data folder of ``thidua serve``, or a Compose stack."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import subprocess

@@ -1,7 +1,5 @@
 """The plan of a replacement, and the closing list of what only people can do."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 

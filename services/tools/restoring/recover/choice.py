@@ -1,7 +1,5 @@
 """The choice of the backup to restore: the longest of the current history that passes verification."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """``thidua recover``: the command that brings back whatever a machine lacks of its log, keys and settings, or rehearses that."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Mapping

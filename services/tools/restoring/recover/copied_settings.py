@@ -1,7 +1,5 @@
 """Prints the settings in a copy of the keys. ``deploy/recover`` needs them first, because they name the folders that it mounts."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

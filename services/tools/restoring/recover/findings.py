@@ -1,7 +1,5 @@
 """What a machine still has of its log, keys and settings, and whether a backup may take the log's place."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final

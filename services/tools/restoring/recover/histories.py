@@ -5,8 +5,6 @@ Names and dates may come from a wrong clock. After a restore, the old machine's 
 new one's first, but hold a history that was given up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime

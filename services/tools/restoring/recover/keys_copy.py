@@ -1,7 +1,5 @@
 """The operator's copy of the keys, from which a recovery learns the log, its witnesses and its buckets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Who can sign in a log that a recovery brings back, and which offices' keys only its lost entries registered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Self

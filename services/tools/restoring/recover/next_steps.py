@@ -1,7 +1,5 @@
 """What only people can do after a recovery, as far as it applies to the installation."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The log that a machine still has: the check that the keys belong to it, and the repair of its lost half."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from pathlib import Path

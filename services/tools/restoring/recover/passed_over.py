@@ -1,7 +1,5 @@
 """The backups that a machine knows beside the one that the operator has named, and whose entries she gives up."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from datetime import datetime

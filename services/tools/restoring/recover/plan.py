@@ -1,7 +1,5 @@
 """What a recovery is about to do, as the operator reads it before she agrees."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The plan of a recovery, from what the machine has and what the operator has named."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """What can still be read of the log in a damaged backup. It shows which history the backup belongs to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The settings file that a recovered installation gets."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import dataclass, replace
 from pathlib import Path

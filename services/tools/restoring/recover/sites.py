@@ -1,7 +1,5 @@
 """The places that a recovery writes to: a data folder, the volumes of Compose, or a temporary place."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext

@@ -1,7 +1,5 @@
 """The places from which a recovery takes its backup: a folder, or the bucket."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The steps of a recovery or a rehearsal that follow its plan. They are those of ``restore``, ``repair`` and ``vault restore``."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The copies off the machine and the vault of a recovered installation."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 from typing import Final

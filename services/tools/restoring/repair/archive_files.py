@@ -1,7 +1,5 @@
 """The check of the archive. A repair signs nothing: it brings back exactly the entries of a signed checkpoint."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Iterator

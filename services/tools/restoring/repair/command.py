@@ -1,7 +1,5 @@
 """``thidua repair``, which ``thidua admin`` and ``deploy/repair`` run twice: before Redis starts, and after."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from contextlib import ExitStack

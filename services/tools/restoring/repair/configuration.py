@@ -1,7 +1,5 @@
 """The check of the keys, the other secrets, the access mode and ``settings.env``."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The check of the SQLite files: the derived ones, the mail addresses and the vault."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing, suppress

@@ -1,7 +1,5 @@
 """The loss at which a start would stop, for the status of a system that does not run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The check of the files without which the log can go on: evidence, backups and the processes' output."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial

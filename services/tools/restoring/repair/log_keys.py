@@ -1,7 +1,5 @@
 """The check of a start that the checkpoint keys in the home folder and in the archive are the same, and the newest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """The check that Redis, the archive and the read models still agree on how long the log is."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The check of Redis's append-only files: a manifest, a base file, and the commands since that was written."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The checks of a start, which repairs what loses nothing and otherwise stops."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Final

@@ -1,7 +1,5 @@
 """The places in which an installation stores its data, and the copies from which they can be repaired."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """The restore of a backup: verifying it, comparing it with the witnesses, and writing it."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Callable, Iterable, Iterator

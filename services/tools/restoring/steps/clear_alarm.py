@@ -4,8 +4,6 @@ Manual clearing of the alarm with which the archive blocks writes to the log.
 The operator must give a reason, and the cause of the alarm must have been fixed.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from services.archive.gatekeeper import compare_log_with_archive

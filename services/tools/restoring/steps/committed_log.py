@@ -1,7 +1,5 @@
 """Reading and verifying the log in the commit point, and filling Redis from it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The steps of a restore that reads the commit point, either alone or as the continuation of a backup."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from itertools import islice
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The restore of a log that ends between an event and those derived from it, when the key that signs them is lost."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The search for a later backup beside the one that is being restored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path

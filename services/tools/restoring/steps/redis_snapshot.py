@@ -1,7 +1,5 @@
 """Writing a backup's snapshot of Redis into an empty Redis."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Filling an empty Redis from the archive or the commit point."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections import deque

@@ -5,8 +5,6 @@ Redis is written last, so running services see no log during the restore and pro
 blocked until the archive service has compared the restored log with the archive.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterator

@@ -6,8 +6,6 @@ last entry is written in the transaction that completes the derived Redis state,
 either a log that is too short or a complete one.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import islice
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The access mode in which a restored log comes up."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Deleting what a log has stored on this machine. The keys, the backups and the vault are kept."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import Container, Iterable

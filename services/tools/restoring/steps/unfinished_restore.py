@@ -1,7 +1,5 @@
 """The mark of a restore that has begun to write, by which the next one may replace what it left."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

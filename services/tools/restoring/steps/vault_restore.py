@@ -1,7 +1,5 @@
 """The restore of the vault, which never brings back a row that the log has erased."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Final

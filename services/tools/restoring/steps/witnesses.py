@@ -4,8 +4,6 @@ A check before a restore that the backup is not missing any log entries.
 It asks the witnesses, which are independent servers that keep track of the log's length and hash.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The requests that a command in a container makes to the script on the host, which alone can start and stop containers."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass
 from pathlib import Path

@@ -5,8 +5,6 @@ At each request, httpx's own pool compares all its connections with each other. 
 took more CPU time than the services did.
 """
 
-from __future__ import annotations
-
 import ssl
 from collections import defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable

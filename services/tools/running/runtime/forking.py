@@ -9,8 +9,6 @@ end of a channel, from which the new process reads its own environment. The serv
 that channel, and later the exit code.
 """
 
-from __future__ import annotations
-
 import atexit
 import multiprocessing
 import os

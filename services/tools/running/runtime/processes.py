@@ -1,7 +1,5 @@
 """A whole system on one machine: a Redis server, and each service as a child process."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

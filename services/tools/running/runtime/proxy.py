@@ -5,8 +5,6 @@ Uploads and large responses are streamed. There is no timeout, because a request
 accepted or refused.
 """
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import socket

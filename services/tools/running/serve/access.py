@@ -1,7 +1,5 @@
 """The access mode of a data folder."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Mapping
 

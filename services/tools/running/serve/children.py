@@ -6,8 +6,6 @@ that is still locked therefore names a live child. It cannot name an unrelated p
 after a reboot.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import signal

@@ -1,7 +1,5 @@
 """``thidua serve`` runs the whole system on a data folder; ``thidua admin`` runs an operator command on it."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

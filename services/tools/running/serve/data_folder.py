@@ -1,7 +1,5 @@
 """The folder in which a single-machine deployment keeps everything."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

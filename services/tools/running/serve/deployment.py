@@ -1,7 +1,5 @@
 """The Redis server and the processes of a data folder."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The first start on a data folder: choosing the log's name and authority, and writing its first entries."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from unicodedata import normalize

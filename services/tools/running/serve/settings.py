@@ -1,7 +1,5 @@
 """``settings.env``, and the environment that processes and operator commands get from a data folder."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The address on which ``thidua serve`` listens, and the public URL that users open."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The supervisor that restarts the system's processes when they exit."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

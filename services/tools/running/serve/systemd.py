@@ -1,7 +1,5 @@
 """The systemd unit that starts ``thidua serve`` at boot."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import unicodedata

@@ -1,7 +1,5 @@
 """Rules for invitations: one-time keys with which an invitee registers a personal key."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Rules for signing keys, read tokens, delegates and direct Redis access. A key can never be registered twice."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Rules for forming clusters and for starting and ending their memberships."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from itertools import islice

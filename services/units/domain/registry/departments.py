@@ -1,7 +1,5 @@
 """Rules for registering, renaming, merging, splitting and dissolving units; a unit code is never reused."""
 
-from __future__ import annotations
-
 import unicodedata
 from collections.abc import Iterator
 from datetime import date

@@ -4,8 +4,6 @@ Rules for correcting and withdrawing registry events without invalidating a publ
 They are not in the topics, because every service keeps the registry and so ``thidua.deciding`` undoes its events.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Final, cast
 

@@ -6,8 +6,6 @@ The service therefore copies the unit's details into the second registry, in the
 changes them. Keys are never copied.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import asdict
 from itertools import islice, product

@@ -1,7 +1,5 @@
 """Validation of a cluster's rulebook: version order, scoring table, tie-break rules and voting rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from decimal import Decimal
 from itertools import pairwise

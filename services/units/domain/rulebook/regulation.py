@@ -1,7 +1,5 @@
 """Rules for what the authority sets each year: holidays, base salary, regulation and required dossier documents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date, timedelta
 from decimal import Decimal

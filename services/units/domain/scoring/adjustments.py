@@ -1,7 +1,5 @@
 """Bonus and penalty points."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The scores that a cluster agreed on, which need neither a cross-check plan nor a self-assessment."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

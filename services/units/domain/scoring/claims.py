@@ -1,7 +1,5 @@
 """Units' claims to bonus points. A claim gives no points; an officer answers it with a bonus of the same name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

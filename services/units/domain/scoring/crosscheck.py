@@ -1,7 +1,5 @@
 """Rules for the cross-check, in which teams of member units verify other units' self-scores."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal

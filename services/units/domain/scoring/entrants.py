@@ -1,7 +1,5 @@
 """Which members a ranking includes, and why it leaves the others out."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date

@@ -1,7 +1,5 @@
 """The later decisions on points, which protests, corrections and reviews share."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal

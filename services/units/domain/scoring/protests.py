@@ -1,7 +1,5 @@
 """Rules for protests against cross-checked points and for their resolution by another unit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The rules for closing scoring, which publishes the ranking, and for correcting scores afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final

@@ -1,7 +1,5 @@
 """The cross-check plans that are suggested, at first and after the members have changed. A checked unit keeps its team."""
 
-from __future__ import annotations
-
 from services.units.domain.event_context import CycleContext
 from thidua.contracts import units as u
 from thidua.deciding.offers import free_name

@@ -1,7 +1,5 @@
 """Rules for the authority's review and deduction of points, and for approving a bonus that an officer gave itself."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

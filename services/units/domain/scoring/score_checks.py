@@ -5,8 +5,6 @@ This includes points that the table prescribes for late reports (ladders) and fo
 (bands).
 """
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from services.units.domain.event_context import (

@@ -1,7 +1,5 @@
 """Comparison of scoring tables, and the points that a criterion allows."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Calculation of a cluster's ranking, with tie-breaks. It accepts incomplete scores and refuses nothing."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """The translation of what a lost event cites, an event's hash or an entry's position, into the terms of the log."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """The comparison of two events' data, field by field."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 

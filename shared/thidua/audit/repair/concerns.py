@@ -1,7 +1,5 @@
 """The list of what a loss touched, for an inspector to weigh."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """The ways in which a log can differ from the history that would have been without a restore."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 lazy from thidua.audit.repair.comparison import FieldDifference

@@ -1,7 +1,5 @@
 """The three judges on a history that no log holds, and so without signatures, chains of keys or entries."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from datetime import date, datetime
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """The entries of a log that follow a backup, with an index that finds an event by its hash or its content."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections import defaultdict

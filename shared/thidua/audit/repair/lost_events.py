@@ -1,7 +1,5 @@
 """The events that a restore lost, in the order in which the first log had them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterable, Mapping
 from typing import NamedTuple

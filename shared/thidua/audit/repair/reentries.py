@@ -1,7 +1,5 @@
 """The rules on which entry may stand for an event that the log lacks or has refused: one that its office entered again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from datetime import datetime
 

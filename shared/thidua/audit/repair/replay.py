@@ -5,8 +5,6 @@ The lost events' services record each derived event as soon as it is due. Afterw
 did, because a real service can be late, and then decides by a later state.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """What a history has led to, compared with the log's: its derived events, and its standing versions of items."""
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Callable, Mapping
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The review of a repair: the replay of what the restores lost, and the finding on it."""
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The sentences in which an audit reports on a loss and its replay."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

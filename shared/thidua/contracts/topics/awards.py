@@ -1,7 +1,5 @@
 """Events about the authority's decisions on awards."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar
 

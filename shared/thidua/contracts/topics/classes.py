@@ -1,7 +1,5 @@
 """Events that define a year's performance classes (*xếp loại*) and assign units to them."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Annotated, ClassVar, Literal
 

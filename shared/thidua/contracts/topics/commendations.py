@@ -1,7 +1,5 @@
 """Events for ad hoc commendations (*khen thưởng đột xuất, theo chuyên đề*), which are decided without a ballot."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar, Literal
 

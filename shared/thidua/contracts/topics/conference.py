@@ -1,7 +1,5 @@
 """Events of a cluster's conference and its papers."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar, Final
 
 from pydantic import Field

@@ -1,7 +1,5 @@
 """Events about the dossier of a unit that is proposed for an award."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar, Final, Literal
 

@@ -1,7 +1,5 @@
 """Events about evidence files and signed papers."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar, Literal
 
 from pydantic import Field, SerializeAsAny

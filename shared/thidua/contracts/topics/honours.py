@@ -5,8 +5,6 @@ No event names a person. A decision has only counts and the Merkle root of the s
 which stay in the office's workbook.
 """
 
-from __future__ import annotations
-
 import json
 from base64 import urlsafe_b64encode
 from datetime import date

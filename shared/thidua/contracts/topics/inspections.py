@@ -1,7 +1,5 @@
 """Events of an inspection: its plan, its findings and the corrective actions."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar
 

@@ -1,7 +1,5 @@
 """Events about signing keys, invitations, read tokens and direct access."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar, Final, Literal
 

@@ -1,7 +1,5 @@
 """Events about the log itself: its opening, restores, judge versions and clock."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Annotated, ClassVar, Final, Literal
 

@@ -1,7 +1,5 @@
 """Events of an emulation movement and its good examples."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import ClassVar, Literal
 

@@ -1,7 +1,5 @@
 """Events that nominate units and state who is eligible."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from thidua.contracts.about import About

@@ -1,7 +1,5 @@
 """Events about a cluster's chair and deputy."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import ClassVar, Final, Literal
 

@@ -1,7 +1,5 @@
 """Events of a cluster's pledge and its targets."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar, Final, Literal
 

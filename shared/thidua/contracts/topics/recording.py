@@ -5,8 +5,6 @@ An event entered on a unit's behalf is called a *record*. It is an ordinary even
 ``onbehalfof``, ``document`` and ``stated``.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field

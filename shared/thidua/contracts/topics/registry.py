@@ -1,7 +1,5 @@
 """Events that register authorities, units, clusters and memberships."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar, Final, Literal
 

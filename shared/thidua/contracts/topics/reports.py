@@ -1,7 +1,5 @@
 """Events about the units' reports."""
 
-from __future__ import annotations
-
 from typing import ClassVar, Literal
 
 from pydantic import SerializeAsAny

@@ -1,7 +1,5 @@
 """Events that set the rules of a year: calendar, regulation, rulebook and deadlines."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar, Literal, cast
 

@@ -1,7 +1,5 @@
 """Events about scores: self-scoring, cross-checks, adjustments, protests and the ranking."""
 
-from __future__ import annotations
-
 import operator
 from datetime import date
 from typing import Annotated, ClassVar, Final, Literal

@@ -7,8 +7,6 @@ the exact text stored in that archive. No event contains a plaintext choice, ran
 or a private key.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field, StringConstraints

@@ -1,7 +1,5 @@
 """Events that erase personal data, withhold text or take down a file."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar, Literal
 
 from pydantic import Field

@@ -1,7 +1,5 @@
 """The two events that enclose the corrections of a typing error."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar, Final
 
 from pydantic import Field

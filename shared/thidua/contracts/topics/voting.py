@@ -1,7 +1,5 @@
 """Events of a ballot, from its opening to its outcome."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field

@@ -1,7 +1,5 @@
 """Events about a cluster's year and who takes part in it."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Annotated, ClassVar, Final, Literal
 

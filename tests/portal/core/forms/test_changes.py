@@ -1,7 +1,5 @@
 """What somebody has changed in a prepared form is told by its fields, and nothing that only looks changed."""
 
-from __future__ import annotations
-
 import json
 from typing import Final
 

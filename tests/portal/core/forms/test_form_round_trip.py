@@ -1,7 +1,5 @@
 """Every valid value of every event type survives its form: render, submit as a browser would, sign."""
 
-from __future__ import annotations
-
 import json
 import re
 from random import Random

@@ -1,7 +1,5 @@
 """What looks like a person's data is asked about, and the words of ordinary reports are not."""
 
-from __future__ import annotations
-
 import json
 from typing import Final
 

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import json
 
 from services.portal.core.ledger.dry_run import try_event

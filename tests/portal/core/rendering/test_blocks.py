@@ -1,7 +1,5 @@
 """A *khối* is led by its *Trưởng khối*: our own words follow the kind of cluster, what others wrote does not."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 

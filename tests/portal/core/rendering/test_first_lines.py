@@ -1,7 +1,5 @@
 """The first sentence of a page answers what people came for, and bars say nothing that the table does not."""
 
-from __future__ import annotations
-
 import pytest
 lazy import httpx
 

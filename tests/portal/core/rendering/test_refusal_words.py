@@ -1,7 +1,5 @@
 """A refusal reaches a clerk in her own words: names for codes, and numbers as she writes them."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Every table of the pages is a file too, a page can be passed on, and all figures are open data with a dictionary."""
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Callable

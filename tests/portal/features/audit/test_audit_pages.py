@@ -1,7 +1,5 @@
 """Pages for whoever checks: the entry with its proof, the lamps, receipts, and every page as of an earlier moment."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode
 from collections import Counter

@@ -1,7 +1,5 @@
 """What an entry's page tells of the event's own text, for people who read no JSON."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The statistics count each award in force once, in its year, beside the year before."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from html import unescape

@@ -1,7 +1,5 @@
 """Pages say into which class points or a decision put a unit, and nothing where the cluster has no classes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from decimal import Decimal
 from pathlib import Path

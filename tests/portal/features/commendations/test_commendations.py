@@ -1,7 +1,5 @@
 """The page of awards tells ad hoc and thematic commendations beside the yearly ones, and how soon each was published."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 from pathlib import Path

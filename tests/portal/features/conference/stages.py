@@ -1,7 +1,5 @@
 """The page of the seed year's conference at its stages."""
 
-from __future__ import annotations
-
 import re
 
 CONFERENCE = "hoi-nghi/BVHTTDL/BGPB/2020"

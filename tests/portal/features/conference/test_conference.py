@@ -1,7 +1,5 @@
 """The conference's page: what everybody reads, what each may say, and what stays unseen while a ballot is open."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Callable
 

@@ -1,7 +1,5 @@
 """What the conference's page and its forms tell who presides and who counts: whom all wait for, what is left, and what is missing."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Correcting and withdrawing in the desk, and how the public pages show it, without a browser."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """The officer's page: what a dossier lacks by the authority's own list, and its return with a reason."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The authority's page of dossiers: what one lacks beside the others is marked before anybody receives it."""
 
-from __future__ import annotations
-
 import pytest
 from lxml import html
 

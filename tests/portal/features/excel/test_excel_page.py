@@ -1,7 +1,5 @@
 """The upload page: it checks a file, gives back the marked workbook or unsigned events, and keeps nothing."""
 
-from __future__ import annotations
-
 import base64
 import io
 import json

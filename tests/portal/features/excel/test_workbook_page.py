@@ -1,7 +1,5 @@
 """A workbook dropped on the desk: read by the same reader as the command's, said back, and on to the same review."""
 
-from __future__ import annotations
-
 import csv
 import html
 import io

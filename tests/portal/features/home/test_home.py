@@ -1,7 +1,5 @@
 """The public home page, the page frame and the ranking chart."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from types import SimpleNamespace

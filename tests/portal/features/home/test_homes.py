@@ -1,7 +1,5 @@
 """The home screens of the authority, the chair, a checker and a member."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """A cluster that begins in July, with a pledge that was signed on paper in March."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Keys for people, in a browser: the authority's from the root key, a unit's first, a second person's, a lost one's end."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The pages of good examples and inspections say what was told, who took it over, and what was mended."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

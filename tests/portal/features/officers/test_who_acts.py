@@ -1,7 +1,5 @@
 """Board and conference pages say who may act where an office is empty or its holder away."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Recording on a unit's behalf in the desk: a unit's own form, and the unit's response."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

@@ -1,7 +1,5 @@
 """Recording on a unit's behalf in a browser."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.sync_api import expect
 

@@ -1,7 +1,5 @@
 """Pages and API show a person's role alone, before and after an erasure, and by which entry it was erased."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Forms of a registry with so many units and clusters that the user searches for them."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import httpx

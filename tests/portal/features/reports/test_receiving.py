@@ -1,7 +1,5 @@
 """What receivers see: submissions, files, what a form answers, and drafts whose form has changed."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

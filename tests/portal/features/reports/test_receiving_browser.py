@@ -1,7 +1,5 @@
 """Senders and receivers in two clusters and two years, in a browser without the functions that old ones lack."""
 
-from __future__ import annotations
-
 import json
 import zipfile
 

@@ -1,7 +1,5 @@
 """A reward never silently uses a base salary that the law has replaced."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 

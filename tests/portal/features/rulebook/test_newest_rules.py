@@ -1,7 +1,5 @@
 """A log on an older judge version is asked to activate the newest, and publishes no ranking that only the older one gives."""
 
-from __future__ import annotations
-
 import json
 
 import lxml.html

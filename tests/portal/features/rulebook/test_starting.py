@@ -1,7 +1,5 @@
 """Rules of a new year: what is taken over, what is asked, and that no figure is made up."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, date, datetime
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """A unit's desk and the text that it shows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Agreed scores, claims and computed points in the generated forms, on pages, in JSON and in documents."""
 
-from __future__ import annotations
-
 from tests.portal.features.scoring.story_desk import YEAR, form_path, page, visitor_of
 from tests.portal.support.html import Page
 from tests.units import scenarios

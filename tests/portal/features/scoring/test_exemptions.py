@@ -1,7 +1,5 @@
 """Pages, reviews and papers say what a new member does not owe."""
 
-from __future__ import annotations
-
 import io
 
 import docx

@@ -1,7 +1,5 @@
 """A unit whose points others changed finds them on its desk, with their reason and the way to protest."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

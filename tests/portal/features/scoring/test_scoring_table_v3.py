@@ -1,7 +1,5 @@
 """A version 3 scoring table on the desk, in the Excel form, on public pages and in printed documents."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.portal.features.scoring.story_desk import YEAR, form_path, page, visitor_of

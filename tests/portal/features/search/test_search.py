@@ -1,7 +1,5 @@
 """Units, papers and events are found by name, tone marks or not; filters are a form; long texts keep their breaks."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """A secret ballot as clients and readers see it: set-up, box and keys over the API, and never a choice."""
 
-from __future__ import annotations
-
 from html import escape
 from typing import Any
 

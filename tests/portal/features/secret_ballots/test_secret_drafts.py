@@ -1,7 +1,5 @@
 """The form that prepares a secret ballot: begun from what the log knows, and held to the judge's rules of its trustees."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from typing import Final

@@ -1,7 +1,5 @@
 """A voter looks for its tracker in the box, and finds the way to the voting page where one is set."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

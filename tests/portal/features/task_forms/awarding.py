@@ -1,7 +1,5 @@
 """The steps from a dossier's appraisal to the form of its award."""
 
-from __future__ import annotations
-
 import lxml.html
 
 from tests.portal.features.workspace.office import (

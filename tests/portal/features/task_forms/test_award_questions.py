@@ -1,7 +1,5 @@
 """A reward or a date that nobody entered is asked about before it is signed."""
 
-from __future__ import annotations
-
 import lxml.html
 import pytest
 

@@ -1,7 +1,5 @@
 """Long score sheets are divided into sections, and errors in a form are explained in words."""
 
-from __future__ import annotations
-
 import httpx
 import pytest
 from lxml import html

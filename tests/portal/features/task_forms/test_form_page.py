@@ -1,7 +1,5 @@
 """A form in Chromium: what was typed stands there again."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """No award goes against a recorded rejection by default."""
 
-from __future__ import annotations
-
 import lxml.html
 import pytest
 

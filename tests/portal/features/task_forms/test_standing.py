@@ -1,7 +1,5 @@
 """What a unit has sent is sent again under a name that says so, and the form names the entry that it replaces."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The minister's decision about all units: its number and day once, one review, and every award signed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 

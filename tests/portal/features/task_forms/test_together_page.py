@@ -1,7 +1,5 @@
 """The decision about all units in a browser: one review, and every award is signed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

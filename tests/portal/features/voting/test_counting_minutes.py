@@ -1,7 +1,5 @@
 """The counting minutes as a draft: one form for paper, roll call and secret ballots, figures of the read models alone."""
 
-from __future__ import annotations
-
 from decimal import ROUND_HALF_UP, Decimal
 from hashlib import sha256
 from pathlib import Path

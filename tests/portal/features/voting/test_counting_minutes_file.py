@@ -1,7 +1,5 @@
 """The counting minutes as a Word file: the figures of the page, blanks for people, and the same bytes whenever it is made."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import ExitStack

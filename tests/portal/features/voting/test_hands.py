@@ -1,7 +1,5 @@
 """A second round by a show of hands, mended twice, ends in a tie for lots: what pages, minutes and ``explain`` tell of it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from datetime import datetime

@@ -1,7 +1,5 @@
 """An office that keeps a cluster's years in the tables, over HTTP and without a browser."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

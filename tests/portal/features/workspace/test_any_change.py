@@ -4,8 +4,6 @@ Any version of a year becomes any other by editing its cells, whatever interrupt
 The oracle is the reference model, which knows only the final facts. ``THIDUA_YEAR_PAIRS`` sets the number of pairs.
 """
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from datetime import date, timedelta

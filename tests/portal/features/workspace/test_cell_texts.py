@@ -1,7 +1,5 @@
 """How the text that is typed or pasted into a cell is read."""
 
-from __future__ import annotations
-
 from datetime import time
 
 import pytest

@@ -1,7 +1,5 @@
 """The addresses and the drafts of the forms that the tables replaced."""
 
-from __future__ import annotations
-
 from tests.portal.features.workspace.office import CYCLE, LAST_YEAR, RANKED, new_cluster
 from tests.portal.support.open_desk import AUTHORITY
 

@@ -1,7 +1,5 @@
 """The tables of a year behave like a spreadsheet, and tell the truth when a request fails."""
 
-from __future__ import annotations
-
 import json
 import random
 

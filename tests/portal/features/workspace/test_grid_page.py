@@ -1,7 +1,5 @@
 """The tables of a year in a browser: the keyboard, pasting, the draft, and signing."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.sync_api import expect
 

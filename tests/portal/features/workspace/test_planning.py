@@ -1,7 +1,5 @@
 """The user edits values, and the planner finds the events: nothing invented, nothing beyond the signer's rights."""
 
-from __future__ import annotations
-
 import json
 from http import HTTPStatus
 

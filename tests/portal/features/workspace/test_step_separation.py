@@ -1,7 +1,5 @@
 """A tab declares cells, states facts and lays out tables, and no step can do the work of another."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.portal.core.field_names import UnknownFieldError

@@ -1,7 +1,5 @@
 """The Conference and Awards tabs: votes from their counts, the submission, and the superior's decision."""
 
-from __future__ import annotations
-
 import csv
 
 import pytest

@@ -1,7 +1,5 @@
 """The documents and the progress board of a year that was entered and corrected in the tables."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

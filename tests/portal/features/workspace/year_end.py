@@ -1,7 +1,5 @@
 """The drafts that end a year in the tables, and the text of its papers."""
 
-from __future__ import annotations
-
 import json
 
 from tests.portal.features.workspace.office import (

@@ -1,7 +1,5 @@
 """The pages of a cycle show extended deadlines and late submissions."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

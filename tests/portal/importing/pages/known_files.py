@@ -1,7 +1,5 @@
 """Tables that the importer reads without a question, each with its reader."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 
 from services.portal.features.rulebook.honour_rules import honour_template

@@ -1,7 +1,5 @@
 """The form and the events on an import's review page."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

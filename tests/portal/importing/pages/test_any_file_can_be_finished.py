@@ -1,7 +1,5 @@
 """Whatever the readers guess, the review page's own controls lead to the right records."""
 
-from __future__ import annotations
-
 import random
 from contextlib import contextmanager
 

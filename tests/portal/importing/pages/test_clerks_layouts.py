@@ -1,7 +1,5 @@
 """Layouts that offices write are read exactly, and one that allows two readings is a question."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 

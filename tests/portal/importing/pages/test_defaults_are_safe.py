@@ -1,7 +1,5 @@
 """Accepting every default loses nobody and grants nothing, however a list is divided and its blanks are marked."""
 
-from __future__ import annotations
-
 import random
 from itertools import pairwise
 

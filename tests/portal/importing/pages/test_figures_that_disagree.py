@@ -1,7 +1,5 @@
 """A stated total, subtotal or rank that differs from what the rows give needs a choice."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

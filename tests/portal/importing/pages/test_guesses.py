@@ -1,7 +1,5 @@
 """Wherever a reader guesses or rewrites, the page says so or asks."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.portal.support.imports import (

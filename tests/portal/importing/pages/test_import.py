@@ -1,7 +1,5 @@
 """An authority fills an empty log from its own files: preview, one review, and no change on a repeat."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import date

@@ -1,7 +1,5 @@
 """A file that exceeds a limit is refused with that limit, in both languages."""
 
-from __future__ import annotations
-
 import ast
 import re
 

@@ -1,7 +1,5 @@
 """A word that is added to any heading or value of a known file reaches the result or is asked about."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """Known tables in combinations of layouts and formats are read exactly, or the reader asks about the odd cell."""
 
-from __future__ import annotations
-
 import random
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """Cells, rows and columns with the same cause get one question, whose answer applies to them all."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.portal.importing.tables.source_view import SourceView

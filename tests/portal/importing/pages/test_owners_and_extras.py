@@ -1,7 +1,5 @@
 """A figure reaches the unit, criterion and kind of points that its headings name."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.portal.importing.pages.year_imports import _reuse_existing_codes

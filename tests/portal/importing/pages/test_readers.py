@@ -1,7 +1,5 @@
 """The same content is read from every layout and file format, and what is not understood is a question at its cell."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from decimal import Decimal

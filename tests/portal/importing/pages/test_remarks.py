@@ -1,7 +1,5 @@
 """Text beside a value that can change its meaning is applied or asked about."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.portal.importing.pages import awards

@@ -1,7 +1,5 @@
 """A guess errs on the safe side, one cause is one highlight, and the resulting records can be edited."""
 
-from __future__ import annotations
-
 import io
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """Each guess about a row or a column, on an example for it and one against it."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 import pytest

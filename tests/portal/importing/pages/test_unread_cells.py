@@ -1,7 +1,5 @@
 """Filled cells, headings and sheets' names that are not read need a choice."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """A stopped page links to where the data can be typed or pasted, and to an empty sheet that imports without a question."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 import lxml.html

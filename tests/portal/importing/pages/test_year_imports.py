@@ -1,7 +1,5 @@
 """A file fills a year's draft, as far as the signer may change it, and signs nothing."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

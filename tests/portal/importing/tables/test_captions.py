@@ -1,7 +1,5 @@
 """A title's or heading's name is read apart from its numbering, count, period and cited decision."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.portal.importing.tables.captions import read_caption

@@ -1,7 +1,5 @@
 """The user can overrule any row's role, split a cell into rows, and give a value that the table lacks."""
 
-from __future__ import annotations
-
 from services.portal.importing.tables.summary import summarise
 from tests.portal.support.imports import read_awards, read_units, reviewed
 from tests.portal.support.table_files import pasted, rows_of, xlsx

@@ -1,7 +1,5 @@
 """Files that LibreOffice saved give the cells that their reader sees."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

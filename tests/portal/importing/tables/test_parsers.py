@@ -1,7 +1,5 @@
 """An upload that exceeds the parser's limits gets an error that says what to do."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.common.parser_runner import MEBIBYTE, ParserRunner

@@ -1,7 +1,5 @@
 """Every kind of workbook gives its cells' comments and its formulas' stored results. LibreOffice 7.4 saved the files in ``saved``."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from decimal import Decimal

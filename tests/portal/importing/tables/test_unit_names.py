@@ -1,7 +1,5 @@
 """A unit is recognised in a title or file name, in full, in short or by initials."""
 
-from __future__ import annotations
-
 import pytest
 
 from services.portal.importing.tables.unit_names import UnitMatcher

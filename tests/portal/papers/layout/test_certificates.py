@@ -1,7 +1,5 @@
 """A certificate has each line at its place on the page, whatever the line says."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import replace
 from datetime import date

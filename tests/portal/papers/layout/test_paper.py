@@ -1,7 +1,5 @@
 """Official papers as Word files: the layout of Nghị định 30/2020, any text, and bytes that no clock has a say in."""
 
-from __future__ import annotations
-
 import io
 import time
 from datetime import UTC, datetime

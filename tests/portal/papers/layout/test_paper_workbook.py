@@ -1,7 +1,5 @@
 """Lists as workbooks: figures that can be added up, any text as text, and bytes that no clock has a say in."""
 
-from __future__ import annotations
-
 import io
 import time
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The drafts of a year that a secretary enters from paper, and the text of its documents."""
 
-from __future__ import annotations
-
 from tests.portal.features.workspace.office import (
     CYCLE,
     day,

@@ -1,7 +1,5 @@
 """Each award in force has a certificate that says what its decision said."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

@@ -1,7 +1,5 @@
 """A unit's dossier as one file: what it holds, what it names as missing, and the same bytes from archive, page and desk."""
 
-from __future__ import annotations
-
 import io
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """The documents and pages of a year that a bloc's secretary entered from paper, with little more than its scores."""
 
-from __future__ import annotations
-
 import asyncio
 import csv
 import html

@@ -1,7 +1,5 @@
 """Papers say what the log knows of inspections, officers, targets and scores, and leave the rest blank."""
 
-from __future__ import annotations
-
 from datetime import date
 from decimal import Decimal
 from pathlib import Path

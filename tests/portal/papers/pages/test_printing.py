@@ -1,7 +1,5 @@
 """Printing a document from the browser."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.sync_api import expect
 

@@ -1,7 +1,5 @@
 """Documents read as an office writes them, and show what was true when they were signed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, date, datetime
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Steps that many browser tests share."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 lazy from playwright.sync_api import Locator, Page

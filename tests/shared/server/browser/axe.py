@@ -1,7 +1,5 @@
 """Accessibility checks of a page with axe-core."""
 
-from __future__ import annotations
-
 from importlib.resources import files
 from typing import Final
 

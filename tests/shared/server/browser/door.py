@@ -1,7 +1,5 @@
 """A fake door for page tests, which serves their files and checks each event's signature, chain and id."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """Playwright fixtures for the system's Chromium. Playwright never downloads a browser here."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Iterator
 from typing import Final

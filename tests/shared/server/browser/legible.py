@@ -1,7 +1,5 @@
 """Accessibility checks of a page for screen readers, low vision and touch input."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Which fields a browser's password manager may take for the sign-in code."""
 
-from __future__ import annotations
-
 lazy from playwright.sync_api import Page
 
 _SAVABLE = """(fields) => fields.filter((field) => {

@@ -1,7 +1,5 @@
 """A page's JavaScript modules in Node.js, called from Python through JSON lines."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import tempfile

@@ -1,7 +1,5 @@
 """A second implementation of sign-in codes, on ``cryptography``, that follows the browser scripts' README."""
 
-from __future__ import annotations
-
 from base64 import urlsafe_b64encode
 from typing import Final
 

@@ -1,7 +1,5 @@
 """What the tests of pages rely on: a barrier that is there is found, folded away or not."""
 
-from __future__ import annotations
-
 from typing import Final
 
 import pytest

@@ -1,7 +1,5 @@
 """The browser keeps the door's signatures, and the desk names the checkpoint that it saw."""
 
-from __future__ import annotations
-
 import base64
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A key's file is the same thing to the browser, to openssl and to this library: each opens what the others wrote."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from typing import Final

@@ -1,7 +1,5 @@
 """The key of a browser: opened once a session, never taken out, closed by a click, by time and with the last tab."""
 
-from __future__ import annotations
-
 import pytest
 lazy from playwright.sync_api import Page
 

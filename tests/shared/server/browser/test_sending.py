@@ -1,7 +1,5 @@
 """What was signed in the browser is recorded once, whatever cuts the line, closes the lid or uses the key elsewhere."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Runs code that calls ``asyncio.run`` while Playwright occupies the test thread's event loop."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """The arrival times that a judge with a commit point may write after the server's clock was corrected."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from tests.shared.server.counting_service import FOUNDING, NOON, ORIGIN

@@ -1,7 +1,5 @@
 """The bucket client, and the batches that the commit point stores with it."""
 
-from __future__ import annotations
-
 import pytest
 
 from thidua.errors import SettingsError

@@ -1,7 +1,5 @@
 """Judges on two Redis servers that share a commit point: whatever the servers lose, there is one history."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import random

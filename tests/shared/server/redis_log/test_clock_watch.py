@@ -1,7 +1,5 @@
 """A wall clock that jumps is told by time that only runs, and stamps nothing until the two agree again."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

@@ -1,7 +1,5 @@
 """One suite for every log: memory, and each server of the support matrix."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """``thidua vault`` beside a real door: a name is committed, kept, disclosed and erased, and the log says so."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass

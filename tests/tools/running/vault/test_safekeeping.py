@@ -1,7 +1,5 @@
 """The vault's copy lies apart, is held to its hashes, and what was erased never comes back from it."""
 
-from __future__ import annotations
-
 import stat
 from datetime import date
 from pathlib import Path

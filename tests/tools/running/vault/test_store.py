@@ -1,7 +1,5 @@
 """The vault's store: what is erased is gone from its very bytes, what stays names nobody, and nothing comes back."""
 
-from __future__ import annotations
-
 import stat
 from collections.abc import Iterator
 from datetime import date

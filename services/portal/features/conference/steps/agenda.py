@@ -1,7 +1,5 @@
 """The order of a conference's items, and the choice of the visitor's next step."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The steps of the meeting itself: opening with the attendance, approving the ranking, and closing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The steps of next year's pledge: the authority opens that year, its chair presents the text, and the members sign."""
 
-from __future__ import annotations
-
 from typing import assert_never, cast
 
 from services.ballots import queries as ballots

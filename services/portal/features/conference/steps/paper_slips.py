@@ -1,7 +1,5 @@
 """The step that records the count of a secret ballot on paper slips."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Final, get_args

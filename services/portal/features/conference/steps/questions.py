@@ -1,7 +1,5 @@
 """The steps that put a title or an office to the conference: a vote, the decision of a tie, or an agreement."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from typing import Final, cast

@@ -1,7 +1,5 @@
 """The steps while a ballot runs: one's own vote or count, the hands of units without phones, and the early closing."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import timedelta
 from typing import Final

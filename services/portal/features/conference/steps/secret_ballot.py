@@ -1,7 +1,5 @@
 """The presiding unit's steps in an electronic secret ballot: drafting, opening and voiding it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta
 from typing import Final

@@ -1,7 +1,5 @@
 """A step of the conference's screen, the request from which it is built, and the events that take it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
