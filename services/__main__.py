@@ -19,6 +19,8 @@ from pathlib import Path
 from typing import Annotated, Final
 
 import typer
+lazy import uvicorn  # imported after tuning the garbage collector, for a faster start
+lazy from uvicorn.config import STARTUP_FAILURE
 
 from services.common.boot_clock import wait_for_clock
 from services.common.processes import FACTORIES, PROCESSES
@@ -26,6 +28,35 @@ from thidua.cli.terminal import echo
 from thidua.errors import SettingsError
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
+lazy from services.common.access.mode import (  # not needed to run a service
+    ACCESS,
+    OPEN_UNDER_COMPOSE,
+    parse_mode,
+)
+lazy from services.common.installation.exits import exit_on_error
+lazy from services.common.installation.reaching import FolderSilentError, reach
+lazy from services.common.installation.recovery_mark import RecoveryMark
+lazy from services.common.installation.redis_connection import RedisUnavailableError
+lazy from services.common.installation.store_address import postgres_address, redis_address
+lazy from services.tools.installing.provisioning.failover_settings import check_failover_settings
+lazy from services.tools.installing.provisioning.replication import Hosts
+lazy from services.tools.installing.provisioning.secrets_folder import (
+    SecretsFolder,
+    check_log_name,
+    prepare_application_folder,
+)
+lazy from services.tools.restoring.repair.diagnosis import describe_loss
+lazy from services.tools.restoring.repair.lost_entries import check_log_length
+lazy from services.tools.restoring.repair.start import check_files, repair_or_stop
+lazy from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.restoring.steps.unfinished_restore import (
+    check_finished,  # not needed to run a service
+)
+lazy from thidua.cli.answers import MachineFaultError, fail
+lazy from thidua_server.service.http_heads import HeadsInTime
+lazy from thidua_server.service.http_server import REQUESTS_SECONDS, Server
+lazy from thidua_server.service.logs import set_up
+lazy from thidua_server.service.optional_settings import create_without_invalid_features
 
 PORTS: Final = {
     "door": 8081,
@@ -72,13 +103,6 @@ def run(
     faulthandler.enable()
     wait_for_clock(partial(echo, err=True))
     collect_seldom()
-    import uvicorn  # noqa: PLC0415 - imported after tuning the garbage collector, for a faster start
-    from uvicorn.config import STARTUP_FAILURE  # noqa: PLC0415 - as above
-
-    from thidua_server.service.http_heads import HeadsInTime  # noqa: PLC0415 - as above
-    from thidua_server.service.http_server import REQUESTS_SECONDS, Server  # noqa: PLC0415 - as above
-    from thidua_server.service.logs import set_up  # noqa: PLC0415 - as above
-    from thidua_server.service.optional_settings import create_without_invalid_features  # noqa: PLC0415 - as above
 
     set_up(name, level=os.environ.get("THIDUA_LOG_LEVEL", "info"))
     try:
@@ -88,8 +112,6 @@ def run(
         echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(2) from None
     except OSError as error:
-        from thidua.cli.answers import MachineFaultError, fail  # noqa: PLC0415 - slow to import
-
         raise typer.Exit(fail(MachineFaultError(error))) from None
     config = uvicorn.Config(
         asgi,
@@ -156,18 +178,6 @@ def provision(
     ] = False,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
-    from services.common.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
-    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - as above
-    from services.common.installation.reaching import FolderSilentError, reach  # noqa: PLC0415 - as above
-    from services.common.installation.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
-    from services.tools.installing.provisioning.failover_settings import check_failover_settings  # noqa: PLC0415 - as above
-    from services.tools.installing.provisioning.replication import Hosts  # noqa: PLC0415 - as above
-    from services.tools.installing.provisioning.secrets_folder import (  # noqa: PLC0415 - as above
-        SecretsFolder,
-        check_log_name,
-        prepare_application_folder,
-    )
-
     if check:
         _check_volumes()
     with exit_on_error():
@@ -201,10 +211,6 @@ def provision(
 
 
 def _check_volumes() -> None:
-    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - not needed to run a service
-    from services.tools.restoring.repair.start import check_files  # noqa: PLC0415 - as above
-    from services.tools.restoring.repair.stores import Stores  # noqa: PLC0415 - as above
-
     with exit_on_error():
         check_files(Stores.from_environment(os.environ), partial(typer.echo, err=True))
 
@@ -212,13 +218,6 @@ def _check_volumes() -> None:
 @app.command(hidden=True)
 def check_log() -> None:
     """Fail if Redis or the archive has lost entries. Compose runs this once Redis has started."""
-    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - as above
-    from services.common.installation.redis_connection import RedisUnavailableError  # noqa: PLC0415 - as above
-    from services.tools.restoring.repair.lost_entries import check_log_length  # noqa: PLC0415 - as above
-    from services.tools.restoring.repair.start import repair_or_stop  # noqa: PLC0415 - as above
-    from services.tools.restoring.repair.stores import Stores  # noqa: PLC0415 - as above
-    from services.tools.restoring.steps.unfinished_restore import check_finished  # noqa: PLC0415 - not needed to run a service
-
     # The set-up, which runs next, waits for Redis and explains why it does not answer.
     with exit_on_error(), suppress(RedisUnavailableError):
         stores = Stores.from_environment(os.environ)
@@ -229,11 +228,6 @@ def check_log() -> None:
 @app.command(hidden=True)
 def diagnose() -> None:
     """Print the loss at which a start would stop, if any. ``deploy/admin`` runs this after a status that fails."""
-    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - not needed to run a service
-    from services.common.installation.recovery_mark import RecoveryMark  # noqa: PLC0415 - as above
-    from services.tools.restoring.repair.diagnosis import describe_loss  # noqa: PLC0415 - as above
-    from services.tools.restoring.repair.stores import Stores  # noqa: PLC0415 - as above
-
     with exit_on_error():
         stores = Stores.from_environment(os.environ)
         # The status itself has named an unfinished recovery.

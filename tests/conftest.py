@@ -19,7 +19,11 @@ from thidua.deciding import Judgement, RefusalFacts, Refused
 from thidua.garbage_collection import collect_seldom
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import translate_fact
-lazy from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.demo.format import read_scenario  # few tests need a whole system
+lazy from services.tools.demo.sandbox import (
+    Sandbox,
+    sandbox,  # few tests need a whole system
+)
 
 pytest_plugins = [
     "tests.support.server_fixtures",
@@ -132,9 +136,6 @@ def three_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
 
 
 def _play_scenario(scenario: Path, folder: Path) -> Iterator[Sandbox]:
-    from services.tools.demo.format import read_scenario  # noqa: PLC0415 - few tests need a whole system
-    from services.tools.demo.sandbox import sandbox  # noqa: PLC0415 - few tests need a whole system
-
     with sandbox(read_scenario(scenario), folder) as box:
         box.play()
         yield box

@@ -8,7 +8,7 @@ from tests.support.paths import ROOT
 
 TESTS = ROOT / "tests"
 # A search of the text also finds the imports of scripts that tests keep in strings.
-IMPORT = re.compile(r"^ *(?:from [\w.]+ )?import (?:\([^)]*\)|[^#\n]*)", re.MULTILINE)
+IMPORT = re.compile(r"^ *(?:lazy )?(?:from [\w.]+ )?import (?:\([^)]*\)|[^#\n]*)", re.MULTILINE)
 COLLECTED_NAME = re.compile(r"\b(test_\w+|conftest)\b")
 
 
@@ -35,6 +35,7 @@ def test_nothing_imports_a_test_module_or_a_conftest():
         "import tests.units.test_classes",
         "    from .conftest import engine",
         "from . import conftest",
+        "lazy from tests.conftest import SEED",
     ],
 )
 def test_a_forbidden_import_is_found_in_any_form(statement):

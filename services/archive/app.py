@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from fastapi import FastAPI
+lazy import httpx  # slow import that only a log with witnesses needs
 lazy from sqlalchemy import Engine
 
 from services.archive.auto_trim import AutoTrimmer
@@ -34,6 +35,7 @@ from thidua_server.redis_log.replication import ReplicatedRedis
 from thidua_server.service.background import BackgroundTask
 from thidua_server.service.sentinel import is_sentinel_url
 lazy from services.archive.cosigning import CosignatureCollector
+lazy from thidua.network import AsyncTransport  # it imports httpx
 lazy from thidua.tlog.policy import Policy
 
 POLL_SECONDS: Final = 0.5
@@ -83,11 +85,6 @@ class ReadModelPositionPoller:
 
 
 def _create_cosigner(archive: Archive, policy: Policy) -> CosignatureCollector:
-    import httpx  # noqa: PLC0415 - slow import that only a log with witnesses needs
-
-    from services.archive.cosigning import CosignatureCollector  # noqa: PLC0415 - it imports httpx
-    from thidua.network import AsyncTransport  # noqa: PLC0415 - it imports httpx
-
     return CosignatureCollector(archive, policy, httpx.AsyncClient(transport=AsyncTransport()))
 
 

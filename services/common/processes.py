@@ -4,6 +4,8 @@ from importlib import import_module
 from typing import Final
 
 from thidua.garbage_collection import collect_seldom
+lazy from thidua.contracts.envelope import validator_for_type
+lazy from thidua.contracts.registry import CONTRACTS
 
 PROCESSES: Final = {
     "door": "services.door.app:create_app",
@@ -46,8 +48,6 @@ def import_services() -> None:
     collect_seldom()
     for target in (*_IMPORTED_ON_DEMAND, *FACTORIES.values()):
         import_module(target.partition(":")[0])
-    from thidua.contracts.envelope import validator_for_type  # noqa: PLC0415 - slow to import
-    from thidua.contracts.registry import CONTRACTS  # noqa: PLC0415 - as above
 
     for contract in CONTRACTS.values():
         validator_for_type(contract.data)

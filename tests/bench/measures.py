@@ -13,6 +13,7 @@ from typing import Final
 
 import psutil
 import redis
+lazy import httpx
 
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.live import Projector
@@ -219,7 +220,6 @@ async def _latency(on: Bench, events: Iterator[Signed]) -> list[float]:
 
 def settled(on: Bench, system: System, seconds: float = DEADLINE) -> None:
     """Wait until every process has read the whole log."""
-    import httpx  # noqa: PLC0415 - used only here
 
     deadline = time.monotonic() + seconds
     with httpx.Client(base_url=system.url("door"), timeout=30) as door:

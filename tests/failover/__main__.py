@@ -21,7 +21,8 @@ from pathlib import Path
 
 from tests.failover.network import UNSHARE, unavailable_reason
 from tests.support.trust_store import load_authorities_on_demand
-lazy from tests.failover.suite import Report
+lazy from tests.failover.installation import Installation  # the outer process needs no service code
+lazy from tests.failover.suite import Report, Suite
 
 # A woken Sentinel is out of action for 30 s, so the fault that needs no Sentinel follows the freeze.
 FAULTS = ("killed", "partition", "lagging", "switch", "frozen", "store")
@@ -80,9 +81,6 @@ def _run_in_namespaces(keep: Path | None) -> int:
 
 
 def _run_suite(options: argparse.Namespace) -> int:
-    from tests.failover.installation import Installation  # noqa: PLC0415 - the outer process needs no service code
-    from tests.failover.suite import Suite  # noqa: PLC0415 - as above
-
     load_authorities_on_demand()
     began = time.monotonic()
 

@@ -25,6 +25,7 @@ from random import Random
 from typing import Any, Final
 
 import pytest
+lazy from hypothesis import Phase, settings  # pytest must import its plugins first
 lazy from pydantic import BaseModel
 
 from tests.rules.mutants import FOLDERS, ROOT, Importer, Mutant, find_mutants
@@ -73,8 +74,6 @@ class Trial:
         return value
 
     def pytest_collection(self) -> None:
-        from hypothesis import Phase, settings  # noqa: PLC0415 - pytest must import its plugins first
-
         # Any failing example will do, and the search for the smallest takes long.
         settings.register_profile("mutants", settings(), phases=[Phase.explicit, Phase.generate])
         settings.load_profile("mutants")

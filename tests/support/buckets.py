@@ -5,6 +5,8 @@ import threading
 from collections.abc import Iterator
 
 import pytest
+lazy from moto.s3.responses import S3Response  # slow import that few tests need
+lazy from moto.server import ThreadedMotoServer  # slow import that few tests need
 
 from thidua_server.service.bucket import Bucket, BucketAddress
 from thidua_server.service.embedded_redis import free_port
@@ -13,8 +15,6 @@ from thidua_server.service.embedded_redis import free_port
 @pytest.fixture(scope="session")
 def s3_endpoint() -> Iterator[str]:
     """Provide the ``host:port`` of an S3 server."""
-    from moto.s3.responses import S3Response  # noqa: PLC0415 - slow import that few tests need
-    from moto.server import ThreadedMotoServer  # noqa: PLC0415 - slow import that few tests need
 
     lock, put_object = threading.Lock(), S3Response.put_object
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from tests.shared.excel import formatted_forms as forms
 from tests.shared.excel.workbooks import with_part
+lazy from tests.door.evidence.signed_files import plain, stamped
 
 
 def large_forms() -> Iterator[tuple[str, bytes]]:
@@ -45,8 +46,6 @@ def _word_table(rows: int) -> bytes:
 
 
 def _signed(pages: int, signatures: int, content_bytes: int = 0) -> bytes:
-    from tests.door.evidence.signed_files import plain, stamped  # noqa: PLC0415 - slow to import
-
     content = plain(pages, content_bytes)
     for number in range(signatures):
         content = stamped(content, f"signature{number}")

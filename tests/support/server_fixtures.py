@@ -9,6 +9,8 @@ from collections.abc import Callable, Iterator
 from typing import Final
 
 import pytest
+lazy import psycopg  # most runs do not use PostgreSQL
+lazy from sqlalchemy import make_url
 
 from tests.support import scratch_redis
 from tests.support.servers import Server, postgres_server, redis_server
@@ -61,8 +63,6 @@ def new_postgres_database(
     running_postgres: Server, request: pytest.FixtureRequest
 ) -> Iterator[Callable[[], str]]:
     """Provide a factory that creates an empty database and returns its URL; the databases are dropped afterwards."""
-    import psycopg  # noqa: PLC0415 - most runs do not use PostgreSQL
-    from sqlalchemy import make_url  # noqa: PLC0415 - as above
 
     _record_server(request, "PostgreSQL", running_postgres)
     url = make_url(running_postgres.url)

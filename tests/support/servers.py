@@ -26,6 +26,8 @@ from pathlib import Path
 from typing import Final, Literal
 
 import redis
+lazy import psycopg  # most runs do not use PostgreSQL
+lazy from testcontainers.core.container import DockerContainer  # a development package
 
 from thidua_server.service.embedded_redis import (
     LOOPBACK,
@@ -193,8 +195,6 @@ def _run_redis_container() -> Iterator[Server]:
 
 @contextmanager
 def _run_postgres_container() -> Iterator[Server]:
-    import psycopg  # noqa: PLC0415 - most runs do not use PostgreSQL
-
     environment = {
         "POSTGRES_USER": "thidua",
         "POSTGRES_DB": "postgres",
@@ -215,7 +215,6 @@ def _run_container(
     image: str, port: int, *, command: str = "", **environment: str
 ) -> Iterator[int]:
     """Run a container with testcontainers and yield the loopback port mapped to its *port*."""
-    from testcontainers.core.container import DockerContainer  # noqa: PLC0415 - a development package
 
     container = DockerContainer(image, command=command or None)
     # Docker also accepts (address, port); without an address the port would be open to the network.

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+lazy import redis
 
 from services.tools.installing.new_log import plan_new_log, write_genesis_entries
 from services.tools.running.runtime.processes import System
@@ -14,7 +15,7 @@ from tests.support.clock import real_now, this_year
 from tests.support.waiting import judged, wait_until
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
-from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
 from thidua_server.service.embedded_redis import RedisServer
 
 pytestmark = pytest.mark.system
@@ -186,8 +187,6 @@ def test_the_clock_of_a_real_log_cannot_be_advanced(cluster: Cluster) -> None:
 def test_an_event_drained_from_a_publishers_own_stream_is_judged_like_one_over_http(
     cluster: Cluster,
 ) -> None:
-    import redis  # noqa: PLC0415 - a publisher's client, used here alone
-
     access = {"unit": "SOC", "basis": "QĐ 2"}
     cluster.must("BNV", "units.access-granted", access, "BNV")
     speaker = cluster.speakers["SOC"]
@@ -230,6 +229,4 @@ def test_a_pledge_is_concluded_when_units_says_that_its_silent_member_has_left(
 
 
 def jws_hash(jws: str) -> str:
-    from thidua.signing import parse_jws  # noqa: PLC0415 - used here alone
-
     return parse_jws(jws).hash

@@ -12,6 +12,7 @@ from typing import Any, Final, TypeAlias
 from urllib.parse import parse_qs
 
 from faststream.asgi import AsgiResponse
+lazy import segno
 lazy from faststream.asgi.types import ASGIApp, Receive, Scope, Send
 
 from thidua.refusals import Code, problem
@@ -159,7 +160,6 @@ def _qr_code_endpoint(headers: Mapping[str, str]) -> ASGIApp:
         tracker = _query_parameter(scope, "ma")
         if not _TRACKER.fullmatch(tracker):
             return _invalid_tracker_response(tracker, headers)
-        import segno  # noqa: PLC0415 - imported lazily to keep startup fast
 
         svg = BytesIO()
         segno.make(tracker, error="m", micro=False).save(

@@ -4,6 +4,7 @@ from pathlib import Path
 from typing import Annotated, Final
 
 from pydantic import Field, SecretStr, field_validator
+lazy from cryptography.x509 import load_pem_x509_certificates  # rarely needed
 
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.migration import MigratingStore
@@ -15,6 +16,7 @@ from thidua.signing import SigningKey
 from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.settings import Settings
+lazy from services.door.evidence.revocation import parse_revocation_lists
 
 COMMIT_POINT_FOLDER: Final = "evidence"
 
@@ -94,9 +96,6 @@ class EvidenceSettings(EvidenceStoreSettings):
             text = b"" if self.signature_roots is None else self.signature_roots.read_bytes()
             if b"BEGIN CERTIFICATE" not in text:
                 return None
-            from cryptography.x509 import load_pem_x509_certificates  # noqa: PLC0415 - rarely needed
-
-            from services.door.evidence.revocation import parse_revocation_lists  # noqa: PLC0415 - as above
 
             load_pem_x509_certificates(text)
             parse_revocation_lists(text)

@@ -17,6 +17,9 @@ from services.door.evidence.store import (
 )
 from thidua.clock import from_ms
 from thidua.contracts.units import SignatureCheck
+lazy from services.door.evidence.pdf_signatures import (
+    validate_signatures,  # only the subprocess needs pyHanko
+)
 
 log = structlog.get_logger(__name__)
 
@@ -111,6 +114,4 @@ def _signature_from_fields(fields: dict[str, Any]) -> Signature:
 def _validate_signatures(
     pdf: BinaryIO, moment: datetime, trust_pem: bytes
 ) -> Generator[list[dict[str, Any]]]:
-    from services.door.evidence.pdf_signatures import validate_signatures  # noqa: PLC0415 - only the subprocess needs pyHanko
-
     yield from validate_signatures(pdf, moment, trust_pem)

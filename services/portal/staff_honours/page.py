@@ -60,6 +60,10 @@ lazy from services.portal.core.ledger.ledger import LiveLedger
 lazy from services.portal.core.rendering.renderer import Renderer
 lazy from services.portal.importing.tables.account import Account
 lazy from services.portal.papers.layout.blocks import OfficialDocument
+lazy from services.portal.papers.layout.word import to_word  # keeps office libraries out of startup
+lazy from services.portal.papers.layout.workbook import (
+    to_workbook,  # keeps office libraries out of startup
+)
 
 _PAGE: Final = "ca-nhan"
 _ACTION: Final = "viec"
@@ -310,10 +314,7 @@ class _HonourPages(DeskPages):
 
     @staticmethod
     def _document(sitting: Sitting, paper: OfficialDocument, extension: str) -> bytes:
-        if extension == "docx":
-            from services.portal.papers.layout.word import to_word as write  # noqa: PLC0415 - keeps office libraries out of startup
-        else:
-            from services.portal.papers.layout.workbook import to_workbook as write  # noqa: PLC0415 - keeps office libraries out of startup
+        write = to_word if extension == "docx" else to_workbook
         request = sitting.request
         return write(
             paper,

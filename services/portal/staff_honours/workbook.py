@@ -7,6 +7,8 @@ from functools import partial
 from itertools import chain, count
 from typing import Any, Final
 
+lazy import xlsxwriter  # keeps office libraries out of startup
+
 from services.portal.importing.tables.answers import digest
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.spellings import CLASS_NAMES, LEVEL_NAMES, PROPOSED, UNKNOWN
@@ -48,8 +50,6 @@ def write_workbook(
     kind: YearKind = CALENDAR,
 ) -> bytes:
     """Return the workbook of *year*; a final one also has empty columns for the next. Every text is written as text."""
-    import xlsxwriter  # noqa: PLC0415 - keeps office libraries out of startup
-
     buffer = io.BytesIO()
     book = xlsxwriter.Workbook(buffer, {"in_memory": True})
     head = book.add_format(

@@ -4,6 +4,7 @@ from typing import Any, Final
 
 from sqlalchemy import Connection, Engine, event
 from sqlalchemy.exc import DBAPIError, OperationalError
+lazy import psycopg  # not needed with SQLite
 lazy from sqlalchemy.engine import ExceptionContext
 
 TRANSIENT_SQLSTATES: Final = ("08", "25", "28", "40", "42501", "53", "55", "57", "58")
@@ -33,8 +34,6 @@ def wrap_driver_error(connection: Connection, statement: str, error: Exception) 
 
 def is_transient(error: BaseException) -> bool:
     """Return whether *error* is transient, so that a retry may succeed. A lost connection has no SQLSTATE."""
-    import psycopg  # noqa: PLC0415 - not needed with SQLite
-
     state = _sqlstate(error)
     return (
         state.startswith(TRANSIENT_SQLSTATES)

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from operator import itemgetter
 from typing import Any
 
+lazy import psycopg  # not needed with SQLite
 lazy from sqlalchemy import Connection, Dialect, Table
 
 from services.reporting.engine.columns import APPEND_ONLY, JsonText, canonical_json
@@ -71,8 +72,6 @@ class TableWriter:
         connection.exec_driver_sql(self._delete_sql, keys)
 
     def _copy_rows(self, connection: Connection, rows: Sequence[Mapping[str, Any]]) -> None:
-        import psycopg  # noqa: PLC0415 - not needed with SQLite
-
         driver: Any = connection.connection.driver_connection
         try:
             with driver.cursor() as cursor, cursor.copy(self._copy_sql) as copy:

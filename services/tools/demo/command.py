@@ -23,8 +23,30 @@ from thidua.cli.terminal import preferred_language
 from thidua.errors import ThiduaError
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
+
+# These imports take seconds, so they come after the first progress message.
+lazy from services.tools.demo.demo_keys import with_demo_keys
+lazy from services.tools.demo.format import read_scenario, split_scenario_at_day_or_line
+lazy from services.tools.demo.log_reading import follow_entries
+lazy from services.tools.demo.mail_preview import ENVIRONMENT, start_preview
 lazy from services.tools.demo.narration import Narrator
-lazy from services.tools.demo.sandbox import Sandbox
+lazy from services.tools.demo.practice import (
+    create_publisher,
+    create_subscriber,
+    describe_browser_sample,
+)
+lazy from services.tools.demo.rehearsal import with_judge_version
+lazy from services.tools.demo.results import (
+    describe_next_lines,
+    describe_next_steps,
+    describe_outcome,
+)
+lazy from services.tools.demo.sample_report import SampleReport
+lazy from services.tools.demo.sandbox import Sandbox, sandbox
+lazy from services.tools.demo.secret_ballots import with_secret_ballots
+lazy from services.tools.installing.provisioning.private_redis import PrivateRedis
+lazy from services.tools.installing.servers.installer import ensure_server
+lazy from services.tools.running.runtime.forking import FORK_SERVER
 
 
 @command_help(
@@ -138,29 +160,6 @@ def _run(
     port: int | None,
 ) -> dict[str, Any]:
     collect_seldom()
-    # These imports take seconds, so they come after the first progress message.
-    from services.tools.demo.demo_keys import with_demo_keys  # noqa: PLC0415 - see above
-    from services.tools.demo.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
-    from services.tools.demo.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
-    from services.tools.demo.narration import Narrator  # noqa: PLC0415 - see above
-    from services.tools.demo.practice import (  # noqa: PLC0415 - see above
-        create_publisher,
-        create_subscriber,
-        describe_browser_sample,
-    )
-    from services.tools.demo.rehearsal import with_judge_version  # noqa: PLC0415 - see above
-    from services.tools.demo.results import (  # noqa: PLC0415 - see above
-        describe_next_lines,
-        describe_next_steps,
-        describe_outcome,
-    )
-    from services.tools.demo.sample_report import SampleReport  # noqa: PLC0415 - see above
-    from services.tools.demo.sandbox import sandbox  # noqa: PLC0415 - see above
-    from services.tools.demo.secret_ballots import with_secret_ballots  # noqa: PLC0415 - see above
-    from services.tools.installing.provisioning.private_redis import PrivateRedis  # noqa: PLC0415 - see above
-    from services.tools.installing.servers.installer import ensure_server  # noqa: PLC0415 - see above
-    from services.tools.running.runtime.forking import FORK_SERVER  # noqa: PLC0415 - see above
-
     scenario = with_judge_version(read_scenario(path), progress.say)
     if secret:
         scenario = with_secret_ballots(scenario)
@@ -219,8 +218,6 @@ def _run(
 
 
 def _tell_entries_until_interrupted(box: Sandbox, narrator: Narrator) -> None:
-    from services.tools.demo.log_reading import follow_entries  # noqa: PLC0415 - slow to import
-
     with suppress(KeyboardInterrupt):
         following = follow_entries(box.system.redis_url, narrator.position, narrator.tell)
         box.system.watch(partial(asyncio.run, following))

@@ -5,11 +5,15 @@ from typing import Any
 
 import httpx
 from pydantic import SecretStr
+lazy from sqlalchemy.exc import SQLAlchemyError  # slow imports that the status does not need
 
 from thidua.cli.answers import identity
 from thidua.errors import RetryError
 from thidua.language import both, concat
 from thidua_server.service.settings import Settings
+lazy from services.reporting.engine.database import open_engine
+lazy from services.reporting.engine.snapshot import read_snapshot
+lazy from services.reporting.projections.log.parked import parked_entries
 
 
 class ReportingUnavailableError(RetryError):
@@ -37,12 +41,6 @@ class _DatabaseSettings(Settings):
 
 def read_parked_entries() -> list[dict[str, Any]]:
     """Query the database that the environment names."""
-    from sqlalchemy.exc import SQLAlchemyError  # noqa: PLC0415 - slow imports that the status does not need
-
-    from services.reporting.engine.database import open_engine  # noqa: PLC0415 - as above
-    from services.reporting.engine.snapshot import read_snapshot  # noqa: PLC0415 - as above
-    from services.reporting.projections.log.parked import parked_entries  # noqa: PLC0415 - as above
-
     engine = open_engine(_DatabaseSettings.from_environment().database_url.get_secret_value())
     try:
         with read_snapshot(engine) as read:

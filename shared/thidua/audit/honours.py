@@ -24,6 +24,8 @@ from thidua.os_errors import os_reason
 from thidua.signing import payload_of
 from thidua.tlog.faults import GivenFileUnreadableError
 lazy from thidua.audit.findings import Findings
+lazy from thidua.excel.book import open_book  # an optional dependency
+lazy from thidua.excel.faults import WorkbookError
 lazy from thidua.honours.records import Record
 
 _TYPES: Final = wire_names(u.HonourRulesSetV2, u.HonoursDecidedV2, u.RegistryEventWithdrawn)
@@ -35,12 +37,9 @@ _Finding = tuple[Severity, str, str]
 def read_workbook(path: Path) -> list[FrozenSheet]:
     """Return a workbook's frozen sheets; raise ``ArchiveUnreadableError`` if it has none."""
     try:
-        from thidua.excel.book import open_book  # noqa: PLC0415 - an optional dependency
-        from thidua.excel.faults import WorkbookError  # noqa: PLC0415 - an optional dependency
+        book = open_book(read_file(path, LARGE_FILE))
     except ImportError:
         raise GivenFileUnreadableError(str(path), "pip install 'thidua[excel]'") from None
-    try:
-        book = open_book(read_file(path, LARGE_FILE))
     except OSError as error:
         raise GivenFileUnreadableError(str(path), os_reason(error)) from None
     except WorkbookError as error:

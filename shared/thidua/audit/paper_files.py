@@ -10,6 +10,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final, NamedTuple
 
+lazy import zxingcpp  # an optional dependency
+lazy from PIL import Image  # an optional dependency
+
 from thidua.audit.caveats import printable
 from thidua.audit.office_package import Line, Package
 from thidua.audit.sheet_lines import read_sheet_lines
@@ -268,9 +271,6 @@ def _read_office_file(name: str, parts: Mapping[str, bytes]) -> Paper:
 
 
 def _scan_pictures(pictures: Iterable[bytes]) -> set[PaperCheckpoint]:
-    import zxingcpp  # noqa: PLC0415 - an optional dependency
-    from PIL import Image  # noqa: PLC0415 - an optional dependency
-
     too_large = (Image.DecompressionBombError, Image.DecompressionBombWarning)
     checkpoints: set[PaperCheckpoint] = set()
     pixels_left = _MAX_PIXELS

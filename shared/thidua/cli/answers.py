@@ -31,7 +31,12 @@ from thidua.refusals import CATALOGUE
 from thidua.refusals.fact_words import expectation
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import PolicyFileError
+lazy from thidua.audit.authentic import NotAuthenticError
+lazy from thidua.audit.rejudging import NotFollowingError
 lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.custody.key_ceremony import OtherKeysError
+lazy from thidua.custody.record import OtherElectionError, OtherHistoryError
+lazy from thidua.voting.faults import BallotFaultError
 
 SCHEMA_VERSION: Final = 1
 
@@ -212,12 +217,6 @@ class LostLettersError(RejectError):
 
 def exit_of(error: ThiduaError) -> Exit:
     """Return the exit code for an error."""
-    from thidua.audit.authentic import NotAuthenticError  # noqa: PLC0415 - slow to import
-    from thidua.audit.rejudging import NotFollowingError  # noqa: PLC0415 - slow to import
-    from thidua.custody.key_ceremony import OtherKeysError  # noqa: PLC0415 - slow to import
-    from thidua.custody.record import OtherElectionError, OtherHistoryError  # noqa: PLC0415 - slow to import
-    from thidua.voting.faults import BallotFaultError  # noqa: PLC0415 - slow to import
-
     match error:
         case UnsetError() | SettingsFileError() | SettingValueError() | KeyFileError():
             return Exit.USAGE

@@ -22,6 +22,8 @@ from thidua.errors import ThiduaError
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
 from thidua.operating_system import write_every_letter
+lazy from thidua.cli.answers import MachineFaultError, fail
+lazy from thidua.deciding.judge_versions import CHANGES
 
 if TYPE_CHECKING:
     app: typer.Typer
@@ -67,8 +69,6 @@ def _run_command() -> None:
     try:
         tree()
     except (ThiduaError, OSError) as error:
-        from thidua.cli.answers import MachineFaultError, fail  # noqa: PLC0415 - slow to import
-
         sys.exit(fail(MachineFaultError(error) if isinstance(error, OSError) else error))
 
 
@@ -82,7 +82,6 @@ def __getattr__(name: str) -> Any:
 def _print_versions(requested: bool) -> None:
     if not requested:
         return
-    from thidua.deciding.judge_versions import CHANGES  # noqa: PLC0415 - slow to import
 
     echo(f"thidua {version('thidua')}")
     with suppress(PackageNotFoundError):

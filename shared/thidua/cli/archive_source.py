@@ -25,7 +25,12 @@ from thidua.tlog.key_fingerprint import (
     parse_key_fingerprint,
     require_fingerprint,
 )
-lazy from thidua.audit.download import RemoteArchive
+lazy from thidua.audit.download import (
+    RemoteArchive,
+    connect,  # only needed for a URL
+)
+lazy from thidua.cli.answers import identity  # only needed for a URL
+lazy from thidua.network import Transport  # offline verification loads no HTTP client
 lazy from thidua.tlog.policy import Policy
 
 EXIT_FAILS: Final = 4
@@ -172,11 +177,6 @@ def connect_to_site(
     url: str, read_token_file: Path | None
 ) -> AbstractContextManager[RemoteArchive]:
     """Open the log archive at *url*. If the URL has no path, ``/archive/`` is assumed."""
-    # Imported here, so that offline verification loads no HTTP client.
-    from thidua.audit.download import connect  # noqa: PLC0415 - only needed for a URL
-    from thidua.cli.answers import identity  # noqa: PLC0415 - only needed for a URL
-    from thidua.network import Transport  # noqa: PLC0415 - only needed for a URL
-
     address = url.rstrip("/")
     has_path = "/" in address.partition("://")[2]
     proof = identity(read_token_file=read_token_file).proof()

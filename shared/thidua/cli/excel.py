@@ -24,7 +24,10 @@ from thidua.excel.importing import UNSENT, OutboxSending, Sent, require_one_vers
 from thidua.excel.rules import Kind, Named, RawEvent, Rules, gather, read_events
 from thidua.given_files import read_file
 from thidua.language import both, concat
-lazy from thidua.excel.checking import Report
+lazy from thidua.excel.checking import Report, check  # part of thidua[excel]
+lazy from thidua.excel.exporting import exported  # part of thidua[excel]
+lazy from thidua.excel.marking import marked as mark  # part of thidua[excel]
+lazy from thidua.excel.template import template  # part of thidua[excel]
 lazy from thidua.excel.workbook_rules import RulesOf
 
 MAX_FILE_BYTES = 64_000_000
@@ -192,10 +195,10 @@ def make_template(
     unit: Units = None,
 ) -> None:
     """Create a blank workbook from the cycle's rules."""
-    with _report_missing_excel_extra():
-        from thidua.excel.template import template  # noqa: PLC0415 - part of thidua[excel]
     events = _read_sources(sources)
-    _write_file(out, template(_gather_rules(kind, events, cycle, unit)))
+    with _report_missing_excel_extra():
+        book = template(_gather_rules(kind, events, cycle, unit))
+    _write_file(out, book)
 
 
 @app.command("check")
@@ -224,8 +227,7 @@ def check_workbook(
     report = _check_file(file, _make_rules_lookup(sources, cycle))
     if marked is not None:
         with _report_missing_excel_extra():
-            from thidua.excel.marking import marked as mark  # noqa: PLC0415 - part of thidua[excel]
-        book = mark(report)
+            book = mark(report)
         if book is not None:
             _write_file(marked, book, overwrite=True)
         else:
@@ -358,8 +360,6 @@ def export_workbook(
         if not wanted or candidate.data.get("unit") in {None, *wanted}
     ]
     with _report_missing_excel_extra():
-        from thidua.excel.exporting import exported  # noqa: PLC0415 - part of thidua[excel]
-
         book = exported(rules, selected)
     _write_file(out, book)
 
@@ -379,8 +379,6 @@ def _check_file(
     files: dict[str, Path] | None = None,
 ) -> Report:
     with _report_missing_excel_extra():
-        from thidua.excel.checking import check  # noqa: PLC0415 - part of thidua[excel]
-
         return check(_read_file(file), unit=unit, files=beside(file, files), known=find_rules)
 
 

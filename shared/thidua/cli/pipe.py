@@ -9,6 +9,8 @@ import sys
 from collections.abc import Iterable
 from contextlib import suppress
 from typing import Final
+lazy import fcntl  # Windows lacks it
+lazy import termios
 
 from thidua.cli.answers import Exit
 
@@ -73,8 +75,6 @@ def await_reader(pipe: int) -> bool:
     # Only Linux tells a pipe's writer what is unread.
     if sys.platform != "linux" or not stat.S_ISFIFO(os.fstat(pipe).st_mode):
         return True
-    import fcntl  # noqa: PLC0415 - Windows lacks it
-    import termios  # noqa: PLC0415 - as above
 
     def has_unread_bytes() -> bool:
         [count] = struct.unpack("i", fcntl.ioctl(pipe, termios.FIONREAD, bytes(4)))

@@ -4,6 +4,8 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
+lazy from rich import console, progress
+
 from thidua.cli.terminal import localised
 
 
@@ -20,7 +22,6 @@ def progress_bar(
     if quiet or not sys.stderr.isatty():
         yield lambda _done, _total: None
         return
-    from rich import console, progress  # noqa: PLC0415 - slow to import
 
     with progress.Progress(
         localised(label),

@@ -38,6 +38,13 @@ from thidua.os_errors import os_reason
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import Algorithm, VerifyingKey
 from thidua.text_files import as_utf8
+lazy from thidua.audit.checks import Verdict
+lazy from thidua.audit.review import PublisherEvidence
+
+# Lazy, so that the other commands do not load the verifier.
+lazy from thidua.audit.verifying import Task, policy_in, verify
+lazy from thidua.cli.archive_source import exit_on_archive_error
+lazy from thidua.cli.verify import EXIT_NOT_CHECKED
 lazy from thidua.client.identity import Identity
 
 _HASH = re.compile(r"[A-Za-z0-9_-]{43}")
@@ -307,13 +314,6 @@ def _load_receipts(receipt: str, settings: Identity) -> KeptReceipts:
 
 def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json: bool) -> None:
     """Verify the log's archive, which also authenticates the door's key, and report whether it agrees with the receipts."""
-    # Imported here, so that the other commands do not load the verifier.
-    from thidua.audit.checks import Verdict  # noqa: PLC0415 - slow to import
-    from thidua.audit.review import PublisherEvidence  # noqa: PLC0415 - slow to import
-    from thidua.audit.verifying import Task, policy_in, verify  # noqa: PLC0415 - slow to import
-    from thidua.cli.archive_source import exit_on_archive_error  # noqa: PLC0415 - slow to import
-    from thidua.cli.verify import EXIT_NOT_CHECKED  # noqa: PLC0415 - slow to import
-
     judges = tuple(point.load() for point in entry_points(group="thidua.judges"))
     evidence = PublisherEvidence(kept, is_of_one_office=True)
     task = Task(archive, policy_in(policy, archive), judges, evidence=evidence)

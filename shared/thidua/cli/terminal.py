@@ -6,6 +6,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Final
+lazy import termios  # Windows lacks it
 
 import typer
 
@@ -100,8 +101,6 @@ def _read_answer(question: str) -> str:
 def _erase_whole_characters() -> None:
     """Set the terminal's IUTF8 flag. Telex erases "ô" to write "ộ", and a container's terminal would erase half of it."""
     if sys.platform == "linux" and sys.stdin.isatty():
-        import termios  # noqa: PLC0415 - Windows lacks it
-
         settings = termios.tcgetattr(sys.stdin)
         settings[0] |= termios.IUTF8
         termios.tcsetattr(sys.stdin, termios.TCSANOW, settings)

@@ -13,6 +13,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Final
 
+lazy import tomlkit  # slow to import, and needed only when a key changes
+
 from thidua.atomic_files import replacing
 from thidua.client.access import sign_session
 from thidua.client.client_proof import ClientProof, read_certificate, read_token, trust_authority
@@ -504,8 +506,6 @@ def _is_path(name: str, value: str) -> bool:
 
 def change_settings(path: Path, changed: Mapping[str, str]) -> None:
     """Update values in a settings file atomically, leaving its other lines unchanged. A link stays a link."""
-    import tomlkit  # noqa: PLC0415 - slow to import, and needed only when a key changes
-
     path = path.resolve()
     settings = tomlkit.parse(as_utf8(read_file(path)))
     settings.update({name: value for name, value in changed.items() if name in settings})

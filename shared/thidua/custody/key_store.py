@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Final
 
+lazy import keyring  # part of thidua[keystore]
 lazy from keyring.backend import KeyringBackend
 
 from thidua.errors import RejectError
@@ -93,12 +94,12 @@ def _open_key_store() -> Iterator[KeyringBackend]:
 def _secure_backend() -> KeyringBackend:
     """Return the system key store, or raise :class:`NoKeyStoreError` if there is none that encrypts its entries."""
     try:
-        import keyring  # noqa: PLC0415 - part of thidua[keystore]
+        get_keyring = keyring.get_keyring
     except ImportError:
         raise NoKeyStoreError(
             concat(both("chưa cài", "not installed"), ": thidua[keystore]")
         ) from None
-    store = keyring.get_keyring()
+    store = get_keyring()
     if store.priority < _MIN_SECURE_PRIORITY:
         raise NoKeyStoreError(
             concat(both("máy không có kho khóa an toàn", "no secure key store"), f": {store.name}")

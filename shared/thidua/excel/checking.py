@@ -18,7 +18,7 @@ from thidua.excel.reading import SheetReading
 from thidua.excel.records import Row, Wrong
 from thidua.excel.rules import RawEvent, Rules
 from thidua.excel.workbook_rules import RulesOf, check_year, rules_of_book
-lazy from thidua.excel.book import Book
+lazy from thidua.excel.book import Book, open_book
 
 MAX_EVENT: Final = 40_000
 """The maximum size of one event's data in bytes; with envelope, signature and base64 it still fits in a log entry."""
@@ -99,8 +99,6 @@ def check(
     rules for a file without such a sheet, such as a CSV file. If *unit* is given, rows of other units are
     errors. The callback *files* looks up the evidence files that the workbook names.
     """
-    from thidua.excel.book import open_book  # noqa: PLC0415 - imported lazily to keep start-up fast
-
     try:
         book = open_book(raw)
         if rules is None:

@@ -12,8 +12,15 @@ from pathlib import Path
 from typing import Any, BinaryIO, Final, Self
 from urllib.parse import parse_qsl, unquote, urlsplit
 
+lazy from botocore.config import Config  # slow import that only a bucket needs
+lazy from botocore.exceptions import BotoCoreError, ClientError
+lazy from botocore.handlers import add_expect_header
+lazy from botocore.session import Session
+lazy from urllib3.exceptions import HTTPError
+
 from thidua.errors import RetryError, SettingsError
 from thidua.language import both, concat
+lazy from thidua.network import failure_reason, is_local
 
 CONNECT_SECONDS: Final = 3
 READ_SECONDS: Final = 5
@@ -230,12 +237,6 @@ class Bucket:
 
     @cached_property
     def _client(self) -> Any:
-        from botocore.config import Config  # noqa: PLC0415 - slow import that only a bucket needs
-        from botocore.handlers import add_expect_header  # noqa: PLC0415 - as above
-        from botocore.session import Session  # noqa: PLC0415 - as above
-
-        from thidua.network import is_local  # noqa: PLC0415 - as above
-
         address = self.address
         client = Session().create_client(
             "s3",
@@ -263,11 +264,6 @@ class Bucket:
     @contextmanager
     def _suppress(self, *expected_codes: str) -> Iterator[None]:
         """Ignore the given S3 error codes, and convert every other failure to :class:`BucketUnavailableError`."""
-        from botocore.exceptions import BotoCoreError, ClientError  # noqa: PLC0415 - as in _client
-        from urllib3.exceptions import HTTPError  # noqa: PLC0415 - as above
-
-        from thidua.network import failure_reason  # noqa: PLC0415 - as above
-
         try:
             yield
         except ClientError as error:

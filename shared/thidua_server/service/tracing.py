@@ -18,14 +18,28 @@ from opentelemetry.trace import Span, SpanKind, set_span_in_context
 from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 from redis.exceptions import RedisError
 lazy from fastapi.telemetry import TelemetryConfig
-lazy from opentelemetry.sdk.trace.export import SpanExporter
-lazy from opentelemetry.sdk.trace.sampling import Sampler
+lazy from opentelemetry.exporter.otlp.proto.http.trace_exporter import (
+    OTLPSpanExporter,  # only needed for tracing
+)
+lazy from opentelemetry.sdk.resources import Resource  # only needed for tracing
+lazy from opentelemetry.sdk.trace import TracerProvider  # only needed for tracing
+lazy from opentelemetry.sdk.trace.export import (
+    BatchSpanProcessor,  # only needed for tracing
+    SpanExporter,
+)
+lazy from opentelemetry.sdk.trace.sampling import (
+    ALWAYS_ON,  # only needed for tracing
+    Sampler,
+    TraceIdRatioBased,  # only needed for tracing
+)
+lazy from requests import Session  # only needed for tracing
 
 from thidua.clock import WallClock
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.log import AppendAnswer, Appended, EventLog
 from thidua_server.service.logs import in_trace
 lazy from thidua.deciding.batch import DecidedBatch, ReadItem
+lazy from thidua.network import is_local  # only needed for tracing
 lazy from thidua_server.service.settings import Settings
 
 SpanAttributes = dict[str, str | int]
@@ -60,11 +74,6 @@ class Tracing:
     def __init__(
         self, service: str, exporter: SpanExporter, *, log: str = "", sampler: Sampler | None = None
     ) -> None:
-        from opentelemetry.sdk.resources import Resource  # noqa: PLC0415 - only needed for tracing
-        from opentelemetry.sdk.trace import TracerProvider  # noqa: PLC0415 - only needed for tracing
-        from opentelemetry.sdk.trace.export import BatchSpanProcessor  # noqa: PLC0415 - only needed for tracing
-        from opentelemetry.sdk.trace.sampling import ALWAYS_ON  # noqa: PLC0415 - only needed for tracing
-
         attributes = {
             "service.namespace": "thidua",
             "service.name": f"thidua-{service}",
@@ -87,13 +96,6 @@ class Tracing:
         """
         if settings.otlp_endpoint is None:
             return None
-        from opentelemetry.exporter.otlp.proto.http.trace_exporter import (  # noqa: PLC0415 - only needed for tracing
-            OTLPSpanExporter,
-        )
-        from opentelemetry.sdk.trace.sampling import TraceIdRatioBased  # noqa: PLC0415 - only needed for tracing
-        from requests import Session  # noqa: PLC0415 - only needed for tracing
-
-        from thidua.network import is_local  # noqa: PLC0415 - only needed for tracing
 
         # One line for a batch that could not be sent is enough.
         logging.getLogger("opentelemetry.exporter").setLevel(logging.ERROR)

@@ -69,8 +69,6 @@ class SealedSite:
 
     async def bundle(self, index: int) -> list[bytes]:
         """Return the log entries in one bundle, which is a numbered archive file. The last bundle may be incomplete."""
-        import httpx  # noqa: PLC0415 - most processes read a folder and start faster without it
-
         # The archive is one of our processes, and a client with its own transport uses no proxy.
         transport = self._transport or httpx.AsyncHTTPTransport()
         try:

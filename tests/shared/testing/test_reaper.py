@@ -1,6 +1,7 @@
 """Testcontainers' reaper, which removes the containers of a killed run."""
 
 import pytest
+lazy from testcontainers.core import config, container  # collection need not load Docker's client
 
 from tests.support import servers
 
@@ -12,8 +13,6 @@ class StoppedError(Exception):
 @pytest.mark.slow
 @pytest.mark.parametrize(("setting", "is_disabled"), [("", False), ("true", True)])
 def test_the_reaper_is_on_unless_the_environment_turns_it_off(monkeypatch, setting, is_disabled):
-    from testcontainers.core import config, container  # noqa: PLC0415 - collection need not load Docker's client
-
     def stop(*arguments, **options):
         raise StoppedError
 

@@ -10,6 +10,10 @@ from urllib.parse import quote, urlencode
 from fastapi.routing import APIRoute
 lazy from fastapi import Request, Response
 
+lazy from services.portal.core.rendering.table_export import (
+    export_table,  # keeps Excel libraries out of startup
+)
+
 TABLE_PARAMETER: Final = "bang"
 _HOST: Final = re.compile(
     r"[A-Za-z0-9.-]{1,253}(:[0-9]{1,5})?|\[[0-9a-fA-F:.]{2,45}\](:[0-9]{1,5})?"
@@ -61,7 +65,6 @@ class PageRoute(APIRoute):
         async def handle_request(request: Request) -> Response:
             if TABLE_PARAMETER not in request.query_params:
                 return await render_page(request)
-            from services.portal.core.rendering.table_export import export_table  # noqa: PLC0415 - keeps Excel libraries out of startup
 
             return await export_table(render_page, request, TABLE_PARAMETER)
 

@@ -3,13 +3,12 @@
 from functools import lru_cache
 
 from markupsafe import Markup
+lazy import segno  # keeps the QR library out of startup
 
 
 @lru_cache(maxsize=64)
 def qr_code(text: str, label: str) -> Markup:
     """Render *text* as an inline SVG QR code, which screen readers announce as *label*."""
-    import segno  # noqa: PLC0415 - keeps the QR library out of startup
-
     code = segno.make(text, error="m")
     side, _ = code.symbol_size(scale=3, border=4)
     svg = code.svg_inline(

@@ -7,6 +7,9 @@ from datetime import UTC, date, datetime, timedelta
 from typing import Final
 from uuid import NAMESPACE_URL, uuid5
 
+# Lazy because it is slow to load and only calendar requests need it.
+lazy from icalendar import Alarm, Calendar, Event, Timezone, vDuration, vText
+
 MEDIA_TYPE: Final = "text/calendar; charset=utf-8"
 _REFRESH_INTERVAL: Final = timedelta(hours=6)
 _ALARM_BEFORE: Final = timedelta(days=2, hours=16)
@@ -47,9 +50,6 @@ def write_calendar(
     name: str, entries: Iterable[CalendarEntry], *, owner: str, site: str, changed: datetime
 ) -> bytes:
     """Return an iCalendar file. *owner* is used to make the entries' ids globally unique, and *site* is the base URL of links."""
-    # Imported here because it is slow to load and only calendar requests need it.
-    from icalendar import Alarm, Calendar, Event, Timezone, vDuration, vText  # noqa: PLC0415 - see above
-
     calendar = Calendar()
     calendar.add("prodid", "-//thidua//calendar//VI")
     calendar.add("version", "2.0")

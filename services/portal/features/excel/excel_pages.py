@@ -27,6 +27,7 @@ from thidua.excel.faults import WorkbookError
 from thidua.excel.forms import FORMS, form_of
 from thidua.excel.rules import KINDS, Kind, Rules
 lazy from services.portal.core.routing import Site
+lazy from thidua.excel.template import template  # keeps Excel libraries out of startup
 
 PATH: Final = "/nop-excel"
 _MAX_ERRORS_SHOWN: Final = 200
@@ -83,8 +84,6 @@ def excel_pages(site: Site, language: str) -> APIRouter:
 
     @routes.get(PATH + "/mau/{kind}/{authority}/{cluster}/{year}")
     def download_blank_form(kind: str, authority: str, cluster: str, year: str) -> Response:
-        from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
-
         item = require_found(form_of(kind), kind)
         with site.read_models.open_snapshot() as read:
             cycle = f"{authority}/{cluster}/{year}"

@@ -32,6 +32,7 @@ lazy from services.portal.core.ledger.ledger import LiveLedger
 lazy from services.portal.core.rendering.renderer import Renderer
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 lazy from thidua.excel.rules import Rules
+lazy from thidua.excel.template import template  # keeps Excel libraries out of startup
 
 PAGE: Final = "/{code}/{task}/excel"
 TEMPLATE: Final = "/{code}/{task}/mau.xlsx"
@@ -78,8 +79,6 @@ class _WorkbookPages(DeskPages):
 
     def download_template(self, code: given.Code, task: TaskName) -> Response:
         """Return the unit's blank workbook as a download."""
-        from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
-
         with self.read_models.open_snapshot() as read:
             rules = self._task_context(read, code, task).rules
         name = f"{rules.kind}-{code}-{parse_subject(rules.subject).year}.xlsx"

@@ -12,6 +12,10 @@ from services.reporting.projections import ALL
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.queries.log.search_queries import published_rows
 lazy from services.portal.core.routing import Site
+lazy from services.reporting.queries import (  # keeps Excel libraries out of startup
+    open_data,
+    spreadsheets,
+)
 
 PATH: Final = "/du-lieu-mo"
 MAX_ROWS: Final = 50_000
@@ -56,14 +60,10 @@ def open_data_files(site: Site) -> APIRouter:
 
     @routes.get(PATH + "/tu-dien.csv")
     def download_data_dictionary() -> Response:
-        from services.reporting.queries import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
-
         return _download_response(open_data.data_dictionary({}), spreadsheets.CSV, "tu-dien.csv")
 
     @routes.get(PATH + "/{name}.{kind}")
     def download_table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
-        from services.reporting.queries import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
-
         wanted = require_found(_TABLES.get(name), name)
         with site.read_models.open_snapshot() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)

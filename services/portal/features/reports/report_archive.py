@@ -17,6 +17,7 @@ from thidua.text import search_form
 lazy from services.portal.core.desk.submissions import Submission
 lazy from services.portal.core.rendering.formatting import Formatter
 lazy from services.portal.papers.layout.provenance import Provenance
+lazy from services.portal.papers.layout.word import to_word  # keeps the Word library out of startup
 
 _MAX_STEM_LENGTH: Final = 120
 """The longest file name without extension; Windows limits a whole path to 260 characters."""
@@ -41,8 +42,6 @@ def zip_report_documents(
     reports: Sequence[Submission], stored: Collection[str], formatter: Formatter, footer: Provenance
 ) -> bytes:
     """Return a ZIP archive with one Word file for each report."""
-    from services.portal.papers.layout.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
-
     files = []
     for stem, report in _with_unique_file_names(reports):
         blocks = tuple(_report_blocks(report, stored, formatter))

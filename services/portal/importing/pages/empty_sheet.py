@@ -3,6 +3,8 @@
 import io
 from typing import Final
 
+lazy import xlsxwriter  # keeps office libraries out of startup
+
 lazy from services.portal.importing.pages.preview import ImportKind
 
 _WIDTH: Final = 28
@@ -10,8 +12,6 @@ _WIDTH: Final = 28
 
 def write_empty_sheet(kind: ImportKind) -> bytes:
     """Return a workbook with the labels of an import's fields as its only row."""
-    import xlsxwriter  # noqa: PLC0415 - keeps office libraries out of startup
-
     buffer = io.BytesIO()
     with xlsxwriter.Workbook(buffer, {"in_memory": True}) as book:
         sheet = book.add_worksheet()

@@ -11,6 +11,7 @@ from thidua.excel.checking import Report, check
 from thidua.excel.evidence import FoundFile, nowhere
 from thidua.excel.faults import Fault, SheetCode, WorkbookError
 lazy from services.portal.importing.tables.cells import Grid
+lazy from thidua.excel.marking import marked  # only the subprocess needs openpyxl
 lazy from thidua.excel.rules import Kind, Rules
 lazy from thidua.excel.workbook_rules import RulesOf
 
@@ -101,7 +102,5 @@ def _check_form(
     )
     yield checked
     if report.faults and report.clean is not None:
-        from thidua.excel.marking import marked  # noqa: PLC0415 - only the subprocess needs openpyxl
-
         with suppress(WorkbookError):
             yield checked._replace(annotated=marked(report))

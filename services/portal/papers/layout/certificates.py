@@ -23,6 +23,9 @@ from services.portal.papers.layout.packing import xml_safe
 from services.portal.papers.layout.provenance import SANDBOX_MARK
 from services.reporting.queries.registry.body_names import DOTS
 from thidua.text import document_date
+lazy from services.portal.papers.layout.word_template import (
+    blank_document,  # keeps office libraries out of startup
+)
 
 MAX_OFFSET: Final = 20
 """The largest printer offset in millimetres. No box is nearer than this to the edge of its page."""
@@ -292,7 +295,5 @@ def _word_file(pages: Iterable[str], layout: Layout, *, has_border: bool) -> byt
 
 @cache
 def _blank_parts() -> dict[str, bytes]:
-    from services.portal.papers.layout.word_template import blank_document  # noqa: PLC0415 - keeps office libraries out of startup
-
     with zipfile.ZipFile(io.BytesIO(blank_document())) as blank:
         return {name: blank.read(name) for name in blank.namelist()}

@@ -4,6 +4,8 @@ import io
 from dataclasses import dataclass
 from typing import Final
 
+lazy import segno  # keeps the QR library out of startup
+
 from thidua.tlog.notes import Checkpoint, unsigned
 lazy from thidua.tlog.tiles import TileFolder
 
@@ -45,7 +47,6 @@ class Provenance:
         """Return the checkpoint as a QR code in PNG format, or ``None`` if there is no checkpoint yet."""
         if self.checkpoint is None:
             return None
-        import segno  # noqa: PLC0415 - keeps the QR library out of startup
 
         image = io.BytesIO()
         code = segno.make(self.checkpoint.text, error="m")

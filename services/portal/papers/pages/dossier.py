@@ -32,6 +32,7 @@ from thidua.contracts.subject import parse_subject
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 lazy from services.portal.papers.layout.details import Details
 lazy from services.portal.papers.layout.provenance import Provenance
+lazy from services.portal.papers.layout.word import to_word  # keeps the Word library out of startup
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 _UNIT_DOCUMENTS: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
@@ -141,7 +142,6 @@ def build_dossier(
     if common is None:
         common = render_cluster_wide_drafts(read, boxes, cycle, footing, details)
     drafts = [*_render_drafts(read, boxes, cycle, footing, details, _UNIT_DOCUMENTS, unit), *common]
-    from services.portal.papers.layout.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
 
     attached, missing = uploaded_files(read, cycle, unit), missing_documents(read, cycle, unit)
     papers = [file for _, file in drafts]

@@ -10,6 +10,10 @@ lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCach
 lazy from services.portal.papers.layout.blocks import OfficialDocument
 lazy from services.portal.papers.layout.details import Details
 lazy from services.portal.papers.layout.provenance import Provenance
+lazy from services.portal.papers.layout.word import to_word  # keeps office libraries out of startup
+lazy from services.portal.papers.layout.workbook import (
+    to_workbook,  # keeps office libraries out of startup
+)
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 
@@ -35,10 +39,7 @@ def render_file(
     ending: str,
 ) -> File:
     """Render a document as a file, named after its kind, subject and log position."""
-    if ending == "docx":
-        from services.portal.papers.layout.word import to_word as write  # noqa: PLC0415 - keeps office libraries out of startup
-    else:
-        from services.portal.papers.layout.workbook import to_workbook as write  # noqa: PLC0415 - keeps office libraries out of startup
+    write = to_word if ending == "docx" else to_workbook
     subject = parse_subject(cycle)
     name = f"{kind.code}-{subject.cluster}-{subject.year}-{about}-{footing.position}.{ending}"
     return File(name, write(paper, footing))

@@ -14,11 +14,21 @@ from importlib.util import find_spec
 from pathlib import Path
 from typing import Final
 
+lazy import rattler  # absent from the production image
+lazy from rattler import Subdir  # absent from the production image
+lazy from rattler.exceptions import GatewayError, InstallerError, SolverError
+lazy from rattler.networking import RetryMiddleware
+lazy from rattler.package import BuildString
+
 from services.tools.installing.servers.pins import Lock, Package
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.operating_system import locked
 from thidua_server.service.embedded_redis import NoServerError, installed_server
+lazy from services.tools.installing.servers.resolver import (  # it imports rattler
+    OLDEST_SYSTEMS,
+    resolve_packages,
+)
 
 DEFAULT_SERVER: Final = "valkey-9"
 RECEIPT: Final = "installed.txt"
@@ -103,10 +113,6 @@ def _packages_for_this_platform(name: str, lock: Lock) -> list[Package]:
         raise InstallError(
             name, both("bản cài này không tự tải", "downloads are disabled (no py-rattler)")
         )
-    from rattler import Subdir  # noqa: PLC0415 - absent from the production image
-    from rattler.exceptions import GatewayError, SolverError  # noqa: PLC0415 - the same
-
-    from services.tools.installing.servers.resolver import OLDEST_SYSTEMS, resolve_packages  # noqa: PLC0415 - it imports rattler
 
     server, platform = lock.servers[name], str(Subdir.current())
     if platform in server.platforms:
@@ -126,11 +132,6 @@ def _download_packages(
     name: str, channel: str, packages: list[Package], staging: Path, target: Path
 ) -> None:
     """Install *packages* into ``staging/prefix``, ready to be moved to *target*."""
-    import rattler  # noqa: PLC0415 - absent from the production image
-    from rattler.exceptions import InstallerError  # noqa: PLC0415 - the same
-    from rattler.networking import RetryMiddleware  # noqa: PLC0415 - the same
-    from rattler.package import BuildString  # noqa: PLC0415 - the same
-
     base_url = rattler.Channel(channel).base_url
     records = []
     for package in packages:

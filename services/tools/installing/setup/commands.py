@@ -50,6 +50,9 @@ from thidua.language import both, concat, join
 from thidua.network import Transport
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.settings import Settings
+lazy from services.tools.installing.setup.form import (
+    ask_in_browser,  # other log commands need no web server
+)
 
 DEFAULT_SITE: Final = f"http://{LOOPBACK}:8080"
 _REPLACED: Final = "Khóa bị mất, đã thay bằng khóa mới"
@@ -141,8 +144,6 @@ def set_up(
     Compose runs this before the services. It changes nothing if the log exists. If the authority's name is
     given, it asks nothing and acts like thidua init --once.
     """
-    from services.tools.installing.setup.form import ask_in_browser  # noqa: PLC0415 - other log commands need no web server
-
     settings = Settings.from_environment()
     redis_url = settings.redis_url.get_secret_value()
     options = {

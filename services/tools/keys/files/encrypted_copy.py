@@ -15,6 +15,10 @@ from unicodedata import normalize
 
 import typer
 from pydantic import SecretStr
+lazy from pysequoia import (
+    decrypt,
+    encrypt,  # the services import this module and never need it
+)
 
 from services.common.installation.scratch import folder_for_keys
 from thidua.cli.answers import typed_passphrase
@@ -57,16 +61,12 @@ class _PassphraseSettings(Settings):
 
 def encrypt_folder(folder: Path, passphrase: str) -> bytes:
     """Return the content of the encrypted file for the plain copy in *folder*."""
-    from pysequoia import encrypt  # noqa: PLC0415 - the services import this module and never need it
-
     return encrypt(_pack(folder), passwords=[passphrase], armor=False)
 
 
 @contextmanager
 def decrypted(copy: Path, passphrase: str) -> Iterator[Path]:
     """Yield a temporary folder with the content of the encrypted *copy*. Raises :class:`PassphraseError`."""
-    from pysequoia import decrypt  # noqa: PLC0415 - as above
-
     try:
         packed = decrypt((copy / ENCRYPTED_KEYS).read_bytes(), passwords=[passphrase]).bytes
     except RuntimeError:
