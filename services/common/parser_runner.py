@@ -20,9 +20,8 @@ import traceback
 from collections.abc import Callable, Generator
 from multiprocessing.connection import Connection, Pipe
 from multiprocessing.reduction import recv_handle, send_handle
-from typing import IO, Any, Final, Literal, TypeVar, overload
+from typing import IO, Any, Final, Literal, overload
 
-T = TypeVar("T")
 Limit = Literal["memory", "time", "busy"]
 
 MEBIBYTE: Final = 1024 * 1024
@@ -64,7 +63,7 @@ class ParserRunner:
         atexit.register(self.close)
 
     @overload
-    def run(
+    def run[T](
         self,
         parser: Callable[..., Generator[T]],
         *args: Any,
@@ -72,7 +71,7 @@ class ParserRunner:
     ) -> T: ...
 
     @overload
-    def run(self, parser: Callable[..., T], *args: Any, file: IO[bytes] | None = None) -> T: ...
+    def run[T](self, parser: Callable[..., T], *args: Any, file: IO[bytes] | None = None) -> T: ...
 
     def run(self, parser: Callable[..., Any], *args: Any, file: IO[bytes] | None = None) -> Any:
         """

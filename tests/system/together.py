@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from copy import copy
 from datetime import datetime, timedelta
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
@@ -18,8 +18,6 @@ from thidua.contracts.registry import service_of
 from thidua.deciding import Judge, Judgement, Recorded
 lazy from thidua.contracts import Event, EventData
 lazy from thidua.deciding.registry import Frame
-
-Data = TypeVar("Data", bound="EventData")
 
 NEXT: Final = "BVHTTDL/BGPB/2021"
 CONFERENCE: Final = "tong-ket-2020"
@@ -82,7 +80,7 @@ class Together:
         msg = "the services never come to rest"
         raise AssertionError(msg)
 
-    def told(self, kind: type[Data], subject: str = year.CYCLE) -> list[Data]:
+    def told[Data: EventData](self, kind: type[Data], subject: str = year.CYCLE) -> list[Data]:
         """Return the data of the recorded events of one type and subject, in order."""
         return [
             event.data

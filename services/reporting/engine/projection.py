@@ -3,7 +3,7 @@
 import hashlib
 from collections.abc import Callable, Iterable
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import Any, Final
 
 from pydantic_core import to_jsonable_python
 from sqlalchemy.exc import SQLAlchemyError
@@ -14,11 +14,6 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 lazy from services.reporting.engine.rows import BufferedRows
 lazy from thidua.contracts import EventData
-
-if TYPE_CHECKING:
-    D = TypeVar("D", bound=EventData)
-else:
-    D = TypeVar("D")
 
 EventHandler = Callable[["ProjectedEntry", Any, "BufferedRows"], None]
 Adjuster = Callable[["ProjectedEntry", Any, "BufferedRows"], "ProjectedEntry"]
@@ -51,7 +46,7 @@ class Projection:
         self.handlers_for_all: list[EventHandler] = []
         self.handlers_for_refused: list[EventHandler] = []
 
-    def on(
+    def on[D: EventData](
         self, *kinds: type[D]
     ) -> Callable[[Callable[[ProjectedEntry, D, BufferedRows], None]], None]:
         """Register the decorated function as the handler for recorded events of the given types."""
@@ -65,7 +60,7 @@ class Projection:
 
         return register
 
-    def on_withdrawn(
+    def on_withdrawn[D: EventData](
         self, *kinds: type[D]
     ) -> Callable[[Callable[[ProjectedEntry, D, BufferedRows], None]], None]:
         """

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from functools import lru_cache
 from operator import itemgetter
-from typing import Any, Protocol, TypeVar, cast
+from typing import Any, Protocol, cast
 
 from sqlalchemy import (
     ColumnElement,
@@ -29,8 +29,6 @@ from thidua.errors import RetryError
 lazy from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult
 lazy from services.reporting.engine.projected_entry import ProjectedEntry
 lazy from services.reporting.engine.rows import Row
-
-T = TypeVar("T")
 
 
 class NoReadModelsError(RetryError):
@@ -136,7 +134,7 @@ class ReadSnapshot:
             return [tuple(row[name] for name in columns) for row in rows]
         return list(map(tuple, self._execute(table, columns, equals).all()))
 
-    def memoise(self, build: Callable[[ReadSnapshot], T]) -> T:
+    def memoise[T](self, build: Callable[[ReadSnapshot], T]) -> T:
         """Return ``build(self)``, calling each function only once for this snapshot."""
         if build not in self._shared:
             self._shared[build] = build(self)

@@ -2,19 +2,13 @@
 
 from dataclasses import asdict, dataclass, field
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeGuard, TypeVar
+from typing import Any, Final, Literal, NamedTuple, TypeGuard
 
 from thidua.audit.caveats import Caveat, Severity
 from thidua.contracts.base import Share, format_points
 from thidua.language import Bilingual
 lazy from services.tools.auditing.facts import RecordedEvent
 lazy from thidua.contracts import EventData
-
-if TYPE_CHECKING:
-    D = TypeVar("D", bound=EventData)
-else:
-    D = TypeVar("D")
-
 
 NO_TEXT: Final = Bilingual("", "")
 
@@ -128,7 +122,7 @@ class Explanation:
         """Note in the explanation that the result at the given log position is outdated, because its inputs have changed."""
         self.outdated.append(Inconsistency(position, Bilingual(vi, en)))
 
-    def add_required_event(
+    def add_required_event[D: EventData](
         self, recorded_event: RecordedEvent[D] | None, vi: str, en: str
     ) -> TypeGuard[RecordedEvent[D]]:
         """Add a required event to the explanation and return true. If it is missing, record the problem and return false."""

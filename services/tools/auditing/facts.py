@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cached_property
-from typing import NamedTuple, TypeVar, cast
+from typing import NamedTuple, cast
 
 from services.reporting.projections.log.corrections import (
     TRACKED,
@@ -26,8 +26,6 @@ from thidua.log.entry import read_entry
 from thidua.words.terms import Terms
 lazy from thidua.contracts import Event, EventData
 lazy from thidua.words.years import YearKind
-
-D = TypeVar("D", bound="EventData")
 
 
 class RecordedEvent[D: "EventData"](NamedTuple):
@@ -109,7 +107,7 @@ class CycleEvents:
         """Return the words that the cluster uses in *year* for itself, its officers and its years."""
         return self.registry.terms(Frame(self.cycle).cluster, year)
 
-    def all_of_type(
+    def all_of_type[D: EventData](
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> list[RecordedEvent[D]]:
         """Return, in log order, every event of the given type whose data satisfies the predicate *where*."""
@@ -119,7 +117,7 @@ class CycleEvents:
             if isinstance(recorded.data, kind) and where(recorded.data)
         ]
 
-    def last_of_type(
+    def last_of_type[D: EventData](
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> RecordedEvent[D] | None:
         """Return the last event of the given type whose data satisfies the predicate *where*, or ``None`` if none does."""
@@ -156,7 +154,7 @@ class CycleEvents:
             (recorded for recorded in self.history if recorded.event.hash == event_hash), None
         )
 
-    def events_in_force(self, kind: type[D]) -> list[RecordedEvent[D]]:
+    def events_in_force[D: EventData](self, kind: type[D]) -> list[RecordedEvent[D]]:
         """
         Return the events of the given type that are still in force.
 

@@ -15,13 +15,11 @@ from datetime import datetime
 from functools import cache
 from tempfile import TemporaryFile
 from types import MappingProxyType
-from typing import IO, Any, Final, TypeVar
+from typing import IO, Any, Final
 
 from thidua.deciding.state import Folded
 from thidua.temporary import TemporaryFileError, temporary_folder
 lazy from thidua.deciding import Judge
-
-S = TypeVar("S")
 
 SWEEP_INTERVAL: Final = 10_000
 """The number of log entries between two calls of :meth:`SpillingFold.sweep`."""
@@ -70,7 +68,7 @@ class _StatePickler(pickle.Pickler):
         return _linked_list, (kind, link, nodes)
 
 
-class _SpilledStates(Mapping[str, S]):
+class _SpilledStates[S](Mapping[str, S]):
     """The states in the temporary file by subject, with a cache of those that were read most recently."""
 
     def __init__(self) -> None:
@@ -124,7 +122,7 @@ class _SpilledStates(Mapping[str, S]):
         return self._file
 
 
-class SpillingFold(Folded[S]):
+class SpillingFold[S](Folded[S]):
     """A :class:`Folded` that keeps only recently changed cycles in memory. Every cycle can still be read and changed."""
 
     def __init__(self, judge: Judge[S]) -> None:

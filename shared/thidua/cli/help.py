@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from inspect import cleandoc, unwrap
-from typing import Any, Final, TypeVar, get_args, get_type_hints
+from typing import Any, Final, get_args, get_type_hints
 
 import typer
 from typer.core import TyperCommand, TyperGroup
@@ -16,8 +16,6 @@ from thidua.cli.terminal import (
     preferred_language,
 )
 from thidua.language import Language, both, in_language
-
-F = TypeVar("F", bound="Callable[..., Any]")
 
 SECTIONS: Final = {
     both("Bắt đầu", "Start here"): "demo serve admin",
@@ -40,7 +38,9 @@ SECTIONS: Final = {
 _UsageError: Any = typer.BadParameter.__base__
 
 
-def command_help(vi: str, *, examples: Sequence[str] = ()) -> Callable[[F], F]:
+def command_help[F: Callable[..., Any]](
+    vi: str, *, examples: Sequence[str] = ()
+) -> Callable[[F], F]:
     """
     Give a command its help in Vietnamese, and *examples* of its use. The docstring is the English help.
 

@@ -3,11 +3,11 @@
 import asyncio
 from collections.abc import AsyncGenerator, Callable, Collection
 from functools import partial
-from typing import Any, Final, Literal, Self, TypeVar, Unpack, overload
+from typing import Any, Final, Literal, Self, Unpack, overload
 lazy import os
 
 from thidua.client.call import Call, stop_if_cancelled, when_queued
-from thidua.client.client import Attributes, Client, EventT
+from thidua.client.client import Attributes, Client
 from thidua.client.reading import Reading, items_of
 from thidua.client.turns import Line, Workers
 lazy from thidua import reads
@@ -17,8 +17,6 @@ lazy from thidua.client.trial import Trial
 lazy from thidua.client.typed_reads import AsOf
 lazy from thidua.contracts import EventData
 lazy from thidua.contracts.base import EvidenceV3
-
-ResultT = TypeVar("ResultT")
 
 _MAX_CALLS: Final = 40
 """The number of calls that work at once. Each holds a thread, a connection and the outbox's file."""
@@ -169,7 +167,7 @@ class AsyncClient:
         )
 
     @overload
-    def follow(
+    def follow[EventT: EventData](
         self,
         kind: type[EventT],
         /,
@@ -209,7 +207,7 @@ class AsyncClient:
             self._following.discard(call)
             call.cancel()
 
-    async def _run(self, method: Callable[[], ResultT]) -> ResultT:
+    async def _run[ResultT](self, method: Callable[[], ResultT]) -> ResultT:
         def run_in_turn() -> ResultT:
             stop_if_cancelled()
             return method()

@@ -11,11 +11,9 @@ from collections.abc import Callable
 from concurrent.futures import Future, InvalidStateError, wait
 from contextlib import suppress
 from contextvars import ContextVar
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from thidua.threads import start_in_thread, wait_for_thread
-
-ResultT = TypeVar("ResultT")
 
 _CANCELLED: Final[ContextVar[Future[None] | None]] = ContextVar("cancelled", default=None)
 _ON_QUEUED: Final[ContextVar[Callable[[], None] | None]] = ContextVar("on_queued", default=None)
@@ -28,7 +26,7 @@ class Call:
         self._start = start
         self._cancelled: Future[None] = Future()
 
-    async def run(self, step: Callable[[], ResultT]) -> ResultT:
+    async def run[ResultT](self, step: Callable[[], ResultT]) -> ResultT:
         """Run *step* in a thread. If the task is cancelled, cancel the call and return at once."""
 
         def run_step() -> ResultT:

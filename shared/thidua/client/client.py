@@ -9,7 +9,7 @@ from dataclasses import replace
 from datetime import date
 from functools import partial
 from pathlib import Path
-from typing import Any, Final, Literal, Self, TypedDict, TypeVar, Unpack, overload
+from typing import Any, Final, Literal, Self, TypedDict, Unpack, overload
 
 import httpx
 
@@ -38,7 +38,7 @@ from thidua.client.results import (
     time_waited,
 )
 from thidua.client.trial import Trial, try_event
-from thidua.client.typed_reads import AsOf, DataT, Route, query_of
+from thidua.client.typed_reads import AsOf, Route, query_of
 from thidua.client.uploading import File, upload
 from thidua.client.uploads import EvidenceClient
 from thidua.client.validation import FormFault, FormFaultsError
@@ -51,8 +51,6 @@ from thidua.refusals import Code
 lazy from thidua import reads
 lazy from thidua.client.outbox import Item
 lazy from thidua.contracts.base import EvidenceV3
-
-EventT = TypeVar("EventT", bound=EventData)
 
 _POLL_SECONDS: Final = 0.05
 _RESPONSE_SECONDS: Final = 2.0
@@ -315,7 +313,7 @@ class Client:
         )
 
     @overload
-    def follow(
+    def follow[EventT: EventData](
         self,
         kind: type[EventT],
         /,
@@ -386,7 +384,7 @@ class Client:
         return self._read_position >= written
 
     @_noting_remedy()
-    def _read_typed(
+    def _read_typed[DataT](
         self, route: Route[DataT], query: Mapping[str, str | int], **parts: str
     ) -> DataT:
         path = route.path(**parts)

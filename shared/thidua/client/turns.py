@@ -6,11 +6,8 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from contextvars import copy_context
 from functools import partial
-from typing import TypeVar
 
 from thidua.threads import settle
-
-ResultT = TypeVar("ResultT")
 
 
 class Workers:
@@ -27,7 +24,7 @@ class Workers:
         self._running = 0
         self._ending: list[threading.Thread] = []
 
-    def start(self, function: Callable[[], ResultT]) -> Future[ResultT]:
+    def start[ResultT](self, function: Callable[[], ResultT]) -> Future[ResultT]:
         """Call *function* in its turn, with a copy of the caller's context variables."""
         outcome: Future[ResultT] = Future()
         with self._lock:
@@ -60,7 +57,7 @@ class Line:
         self._changed = threading.Condition()
         self._tickets: dict[object, None] = {}
 
-    def join(
+    def join[ResultT](
         self, ticket: object, workers: Workers, function: Callable[[], ResultT]
     ) -> Future[ResultT]:
         """

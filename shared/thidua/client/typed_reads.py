@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from datetime import date
 from functools import cache
-from typing import Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple
 from urllib.parse import quote
 
 from pydantic import TypeAdapter, ValidationError
@@ -12,7 +12,6 @@ from thidua import reads
 from thidua.errors import RejectError
 from thidua.language import both
 
-DataT = TypeVar("DataT")
 AsOf = int | date | None
 """A log position, a day or a time."""
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -15,7 +15,6 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import Place, places
 lazy from thidua.contracts import Event
 
-T = TypeVar("T")
 _UNIT_SOURCE_PREFIX: Final = "/units/"
 
 
@@ -144,7 +143,7 @@ class ElectionEvents:
             case _:
                 pass
 
-    def _store_trustee_message(
+    def _store_trustee_message[T](
         self, messages: dict[int, T], event: Event, owner: int, message: T
     ) -> None:
         """
@@ -159,7 +158,7 @@ class ElectionEvents:
             raise BallotFaultError(path, Shape.SAID_ONCE, Shape.SAID_AGAIN)
         messages[owner] = message
 
-    def _require_first_event_from_ballots_service(
+    def _require_first_event_from_ballots_service[T](
         self, previous: T | None, event: Event, value: T
     ) -> T:
         """Return *value* after checking that its event came from the ballots service and is the first of its kind."""

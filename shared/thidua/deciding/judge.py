@@ -7,7 +7,7 @@ The rules, called a judge, accept or refuse events and have no side effects.
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 from thidua.contracts import Event, EventData, Role
 from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputies, acting_deputy
@@ -19,9 +19,6 @@ from thidua.deciding.rule_versions import (
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 lazy from thidua.deciding.offers import Offer
-
-S_co = TypeVar("S_co", covariant=True)
-S = TypeVar("S")
 
 RefusalFacts = Mapping[str, object]
 """The public details of a refusal, stored in the log: strings, integers and lists of them."""
@@ -164,7 +161,7 @@ def stale_fault(day: date, year: int, version: int) -> Refused | None:
     return Refused(Code.DATE_INVALID, {"given": str(day), "expected": Phrase.DAY_OR_LATER(first)})
 
 
-class View(Protocol[S_co]):
+class View[S](Protocol):
     """
     A read-only view of the log's state at one moment, queried by subject.
 
@@ -180,7 +177,7 @@ class View(Protocol[S_co]):
     def registry(self, subject: str) -> Registry:
         """Return the registry of the authority that owns *subject*, which is a cycle or the authority itself."""
 
-    def cycle(self, subject: str) -> S_co:
+    def cycle(self, subject: str) -> S:
         """Return the service's state of a cycle, or the initial state if the cycle has no events."""
 
 
@@ -199,7 +196,7 @@ def _never_treat_cycle_as_finished(_cycle: Any) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Judge(Generic[S]):  # noqa: UP046 - the inferred variance would be invariant
+class Judge[S]:
     """
     A service's pure decision functions, used both by the running service and by an auditor replaying the log.
 

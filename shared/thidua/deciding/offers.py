@@ -11,7 +11,7 @@ from datetime import datetime
 from typing import Any, Final
 
 from thidua.contracts import CONTRACTS, Event, EventData, taken_by, wire_names
-from thidua.deciding.judge import Judge, Recorded, Refused, S, View
+from thidua.deciding.judge import Judge, Recorded, Refused, View
 from thidua.deciding.recording_state import SUBMITTED_ONCE
 from thidua.refusals import Code
 lazy from thidua.contracts.base import Deadline
@@ -50,7 +50,7 @@ class Offer:
     is_required: bool = False
 
 
-def offers(
+def offers[S](
     judge: Judge[S], view: View[S], subject: str, source: str, rx: datetime
 ) -> tuple[Offer, ...]:
     """
@@ -72,7 +72,7 @@ def offers(
     return tuple(accepted.values())
 
 
-def try_candidate(
+def try_candidate[S](
     judge: Judge[S], view: View[S], candidate: Offer, source: str, rx: datetime
 ) -> tuple[Offer, Refused | None] | None:
     """

@@ -16,7 +16,7 @@ from thidua.contracts.units import LogRestored
 from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.fake_site import ORIGIN, FakeSite
-from thidua.testing.feed_events import DataT, feed_event
+from thidua.testing.feed_events import feed_event
 lazy from thidua.client.feed import FeedEvent
 lazy from thidua.client.results import Result
 lazy from thidua.contracts import EventData
@@ -102,8 +102,8 @@ class FakeClient(Client):
         """Set what ``read_tasks`` returns for a *unit*, by default this client's."""
         self._answer_typed(routes.TASKS, tasks, unit=unit or self.unit)
 
-    def _answer_typed(
-        self, route: routes.Route[routes.DataT], data: routes.DataT, **parts: str
+    def _answer_typed[ValueT](
+        self, route: routes.Route[ValueT], data: ValueT, **parts: str
     ) -> None:
         self.answer(route.path(**parts), route.dump(data))
 
@@ -118,7 +118,7 @@ class FakeClient(Client):
             restored = LogRestored(position=position, reason="Khôi phục từ bản sao lưu")
             self.deliver(restored, "BO", source="/authorities/BO")
 
-    def deliver(
+    def deliver[DataT: EventData](
         self,
         data: DataT,
         subject: str,

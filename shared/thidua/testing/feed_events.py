@@ -5,14 +5,12 @@ import hashlib
 import json
 from collections.abc import Collection
 from datetime import datetime
-from typing import Any, Final, TypeVar, Unpack
+from typing import Any, Final, Unpack
 
 from thidua.client.client import Attributes, check_attributes, type_name
 from thidua.client.feed import FeedEvent
 from thidua.client.outgoing import Outgoing
 from thidua.contracts import EventData, Role, service_of
-
-DataT = TypeVar("DataT", bound=EventData)
 
 _UNIT: Final = "LCA"
 _TIME: Final = datetime.fromisoformat("2020-11-21T09:00:00+07:00")

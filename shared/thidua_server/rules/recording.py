@@ -26,7 +26,6 @@ from thidua.deciding.judge import (
     Judgement,
     Recorded,
     Refused,
-    S,
     View,
     check_not_merged,
     stale_fault,
@@ -80,7 +79,7 @@ _SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "mar
 """The fields that name the units about which an event decides."""
 
 
-def with_on_behalf_recording(judge: Judge[S], remove: Removal | None = None) -> Judge[S]:
+def with_on_behalf_recording[S](judge: Judge[S], remove: Removal | None = None) -> Judge[S]:
     """
     Return a service's decision rules (*judge*) extended to handle events that are entered on a unit's behalf.
 

@@ -10,6 +10,7 @@ from thidua.deciding.offers import Offer, as_optional
 from thidua_server.rules.corrections import unknown_item_refusal
 
 DataT = TypeVar("DataT", bound=EventData)
+"""The parameter of each service's alias of ``Topic``, which a ``type`` statement would make uncallable."""
 
 
 @dataclass(frozen=True)

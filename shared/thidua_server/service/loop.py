@@ -17,7 +17,6 @@ from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, nullcontext
 from functools import partial
 from itertools import dropwhile
-from typing import TypeVar
 
 import structlog
 
@@ -67,7 +66,6 @@ from thidua_server.service.tracing import BatchSpans, Tracing
 lazy from thidua.deciding import Judge
 lazy from thidua_server.redis_log.entry_index import EntryIndex
 
-T = TypeVar("T")
 log = structlog.get_logger(__name__)
 
 BATCH = 250
@@ -400,7 +398,7 @@ class DecisionLoop[S]:
             answer = await appending
         return answer
 
-    async def with_cycles_loaded(self, question: Callable[[], T]) -> T:
+    async def with_cycles_loaded[T](self, question: Callable[[], T]) -> T:
         """
         Call a function that reads the service's state, and return its result.
 

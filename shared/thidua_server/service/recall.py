@@ -7,7 +7,7 @@ They are read from the log through its index when the service needs them to acce
 from collections.abc import Callable, Collection, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import contextmanager
-from typing import Final, TypeVar
+from typing import Final
 
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
@@ -20,8 +20,6 @@ from thidua_server.service.indexing import PAGE, complete, entries_under, read_a
 lazy from thidua.deciding.batch import ReadItem
 lazy from thidua_server.redis_log.entry_index import EntryIndex
 lazy from thidua_server.redis_log.redis_log import RedisLog
-
-T = TypeVar("T")
 
 LATEST: Final = 10_000
 """The number of entries after which cached event ids and chain links are dropped. Most duplicates arrive at once."""
@@ -90,7 +88,7 @@ class HistoryLoader[S]:
             state.refold(entry, open_subjects)
         return open_subjects
 
-    async def with_cycles_loaded(self, question: Callable[[], T]) -> T:
+    async def with_cycles_loaded[T](self, question: Callable[[], T]) -> T:
         """
         Call a function that reads the service's state, and return its result.
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from functools import lru_cache, partial
-from typing import Any, Final, Protocol, TypeVar
+from typing import Any, Final, Protocol
 
 import structlog
 lazy from sqlalchemy import Engine
@@ -52,9 +52,6 @@ SKIP_AHEAD_ENTRIES: Final = 20_000
 """The backlog, in entries, beyond which the reader skips to the read models' position (a second or two of reading)."""
 
 
-S = TypeVar("S")
-
-
 class FramedCycle(Protocol):
     """The only part of a service's cycle that the portal may read without a query."""
 
@@ -94,7 +91,7 @@ class Ledger:
     def pledges(self) -> pledges.State:
         return self._state_of(pledges.JUDGE)
 
-    def _state_of(self, judge: Judge[S]) -> OpaqueState[S]:
+    def _state_of[S](self, judge: Judge[S]) -> OpaqueState[S]:
         return OpaqueState(self._folds[judge.service])
 
     @property

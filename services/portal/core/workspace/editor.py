@@ -6,7 +6,7 @@ from datetime import date
 from decimal import Decimal
 from functools import cached_property
 from itertools import pairwise
-from typing import Any, Final, TypeVar, get_args
+from typing import Any, Final, get_args
 
 from pydantic import BaseModel, ValidationError
 from pydantic_core import to_json
@@ -58,9 +58,6 @@ ANSWER_LENGTH: Final = range(5, 301)
 AUTHORITY: Final = "@authority"
 OFFICER: Final = "@officer"
 """With ``AUTHORITY`` and a unit's code, the values that say whose act a fact is."""
-
-
-M = TypeVar("M", bound=BaseModel)
 
 
 @dataclass(slots=True)
@@ -571,7 +568,9 @@ class YearEditor:
             replace(cell, value=value, note=format_value("day", day), is_assumed=False)
         )
 
-    def validate(self, cells: Sequence[Cell], kind: type[M], values: object) -> M | None:
+    def validate[M: BaseModel](
+        self, cells: Sequence[Cell], kind: type[M], values: object
+    ) -> M | None:
         """Return the event data with these *values*, or ``None`` after showing why they are invalid."""
         if isinstance(values, dict):
             values = {name: value for name, value in values.items() if value is not None}

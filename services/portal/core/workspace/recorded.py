@@ -12,7 +12,6 @@ from thidua.deciding.steps import Step, step_key
 lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
-E = TypeVar("E", bound="EventData")
 E_co = TypeVar("E_co", bound="EventData", covariant=True)
 
 
@@ -24,7 +23,7 @@ class RecordedItem(NamedTuple, Generic[E_co]):  # noqa: UP046 - the inferred var
     step: Step
     data: E_co
 
-    def data_as(self, kind: type[E]) -> E:
+    def data_as[E: EventData](self, kind: type[E]) -> E:
         """Return the data of an item whose type is not declared, such as a cell's. Raise ``TypeError`` if it is no *kind*."""
         return _data_of(self.event, kind)
 
@@ -46,7 +45,7 @@ class RecordedYear:
         self._ledger, self._live, self._read, self._cycle = ledger, live, read, cycle
         self._events: dict[int, Event | None] = {}
 
-    def find(self, kind: type[E], /, **item: object) -> RecordedItem[E] | None:
+    def find[E: EventData](self, kind: type[E], /, **item: object) -> RecordedItem[E] | None:
         """Return the item in force of type *kind* that has these identifying fields."""
         check_field_names(kind, item)
         step = self._ledger.steps(self._cycle, kind).get(
@@ -54,14 +53,14 @@ class RecordedYear:
         )
         return None if step is None else self._item(kind, step)
 
-    def all(self, kind: type[E]) -> list[RecordedItem[E]]:
+    def all[E: EventData](self, kind: type[E]) -> list[RecordedItem[E]]:
         """Return all items of a type that are in force."""
         word = kind.word()
         steps = self._ledger.steps(self._cycle, kind)
         found = (self._item(kind, step) for key, step in steps.items() if key[0] == word)
         return [item for item in found if item is not None]
 
-    def history(self, kind: type[E]) -> list[E]:
+    def history[E: EventData](self, kind: type[E]) -> list[E]:
         """Return the data of every recorded event of a type, including those that are no longer in force."""
         subject = self._cycle if kind.SCOPE == "cycle" else parse_subject(self._cycle).authority
         rows = sorted(
@@ -74,7 +73,7 @@ class RecordedYear:
         events = (self._live.recorded_event(position) for (position,) in rows)
         return [_data_of(event, kind) for event in events if event is not None]
 
-    def _item(self, kind: type[E], step: Step) -> RecordedItem[E] | None:
+    def _item[E: EventData](self, kind: type[E], step: Step) -> RecordedItem[E] | None:
         position = self._positions.get(step.event) or self._latest_positions.get(step.event, 0)
         if position not in self._events:
             self._events[position] = self._live.recorded_event(position)

@@ -10,10 +10,10 @@ from services.portal.core.workspace.cells import Cell, is_row_filled
 from services.portal.core.workspace.editor import AUTHORITY, OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from thidua.clock import LOCAL, start_of_local_day
+from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
-lazy from services.portal.core.workspace.recorded import E, RecordedItem
-lazy from thidua.contracts import EventData
+lazy from services.portal.core.workspace.recorded import RecordedItem
 lazy from thidua.contracts.rulebook import Question
 
 _USUAL_START: Final = time(8)
@@ -232,7 +232,7 @@ class Session:
     def election_year(self, year: YearEditor) -> int:
         return year.frame.year if self.is_by_election else year.frame.year + 1
 
-    def find(self, year: YearEditor, kind: type[E]) -> RecordedItem[E] | None:
+    def find[E: EventData](self, year: YearEditor, kind: type[E]) -> RecordedItem[E] | None:
         return year.recorded.find(kind, conference=self.name)
 
     def act(

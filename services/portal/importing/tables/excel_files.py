@@ -3,7 +3,7 @@
 import asyncio
 import base64
 from collections.abc import Callable
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from fastapi import Request
 from starlette.datastructures import UploadFile
@@ -16,8 +16,6 @@ from services.portal.papers.layout.packing import MEDIA
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
 lazy from services.portal.importing.tables.parsers import FormValidationResult
-
-T = TypeVar("T")
 
 XLSX: Final = MEDIA["xlsx"]
 ACCEPTED_EXTENSIONS: Final = ".xlsx,.xls,.ods,.csv"
@@ -42,14 +40,14 @@ class WorkbookReader:
     def __init__(self) -> None:
         self._busy = asyncio.Lock()
 
-    async def read(self, request: Request, check: Callable[[bytes], T]) -> T:
+    async def read[T](self, request: Request, check: Callable[[bytes], T]) -> T:
         """Pass the uploaded file to *check* and return its result; raise WorkbookError if the upload is missing or times out."""
         _, files = await read_upload(request, MAX_FILE + _MULTIPART_OVERHEAD, 1)
         if not files:
             raise WorkbookError(SheetCode.FILE_NOT_XLSX, ACCEPTED_EXTENSIONS.replace(",", ", "))
         return await self.parse(check, files[0][1])
 
-    async def parse(self, check: Callable[[bytes], T], raw: bytes) -> T:
+    async def parse[T](self, check: Callable[[bytes], T], raw: bytes) -> T:
         """Return the result of *check* for a file's content, when it is this file's turn."""
         try:
             async with asyncio.timeout(PARSERS.wait_seconds):

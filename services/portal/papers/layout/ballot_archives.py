@@ -5,7 +5,7 @@ from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
 from hashlib import sha256
 from itertools import groupby
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from sqlalchemy import select
 
@@ -20,7 +20,6 @@ from thidua.tlog.tiles import WIDTH
 from thidua.voting.exporting import Archives
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
-T = TypeVar("T")
 MAX_CACHED: Final = 512
 _ELECTION_EVENT_TYPES: Final = wire_names(
     s.ElectionDrafted,
@@ -61,7 +60,7 @@ class BallotArchiveCache:
         self.size, self._sealed = size, entries
         self._cache: OrderedDict[Hashable, Any] = OrderedDict()
 
-    def remember(self, key: Hashable, compute: Callable[[], T]) -> T:
+    def remember[T](self, key: Hashable, compute: Callable[[], T]) -> T:
         """Return the result of *compute* for *key*. It is computed again only if it was ``None``."""
         found: T | None = self._cache.get(key)
         if found is not None:

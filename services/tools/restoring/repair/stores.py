@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from services.archive.store import ArchiveLockedError, SealedLog
 from services.caretaker.backups.retention import oldest_first, parse_backup_names
@@ -27,8 +27,6 @@ from thidua.file_presence import exists, glob, is_file
 from thidua.tlog.key_fingerprint import read_claimed_policy
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.sentinel import is_sentinel_url
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,7 +116,7 @@ class Stores:
         """Return this log's backups: the one that the operator has named, then the scheduled ones, newest first."""
         return self.read_backups(list) or []
 
-    def read_backups(self, read: Callable[[list[Path]], T]) -> T | None:
+    def read_backups[T](self, read: Callable[[list[Path]], T]) -> T | None:
         """Apply *read* to :meth:`backups`, or return ``None`` if their folder does not answer."""
 
         def read_own(scheduled: list[Path]) -> T:

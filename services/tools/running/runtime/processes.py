@@ -13,7 +13,7 @@ from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from types import TracebackType
-from typing import Final, Self, TypeAlias, TypeVar
+from typing import Final, Self, TypeAlias
 
 from services.tools.running.runtime.forking import FORK_SERVER, SOURCE_ROOT, ForkedProcess
 from thidua.errors import StopError
@@ -40,7 +40,6 @@ SLOW_SECONDS: Final = 10.0
 REDIS: Final = "redis"
 WATCH_SECONDS: Final = 0.2
 
-T = TypeVar("T")
 Child: TypeAlias = "subprocess.Popen[bytes] | ForkedProcess"
 
 spawn_service: Callable[..., Child] = FORK_SERVER.fork
@@ -163,7 +162,7 @@ class System:
         finally:
             connection.close()
 
-    def watch(self, work: Callable[[], T]) -> T:
+    def watch[T](self, work: Callable[[], T]) -> T:
         """Return the result of *work*, or abandon it and raise ``ProcessEndedError`` as soon as any process ends."""
         result: Future[T] = Future()
 
