@@ -5,12 +5,12 @@ A field that a later server adds is ignored. A state is a plain text, so that a 
 named ``rx`` is the time at which the event arrived, or the start of the day that a paper states.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from datetime import date
 from decimal import Decimal
-from typing import Annotated, TypeVar
+from typing import Annotated
 
-from pydantic import AfterValidator, AwareDatetime, BaseModel, ConfigDict, Field, WrapSerializer
+from pydantic import AfterValidator, AwareDatetime, BaseModel, ConfigDict, WrapSerializer
 
 __all__ = [
     "Ballot",
@@ -26,36 +26,18 @@ __all__ = [
     "Task",
 ]
 
-_ValueT = TypeVar("_ValueT")
 
-
-class _FrozenDict(Mapping[str, _ValueT]):
-    """A read-only mapping which, unlike ``MappingProxyType``, can be pickled, copied and hashed."""
-
-    def __init__(self, values: Mapping[str, _ValueT]) -> None:
-        self._values = dict(values)
-
-    def __getitem__(self, key: str) -> _ValueT:
-        return self._values[key]
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._values)
-
-    def __len__(self) -> int:
-        return len(self._values)
-
-    def __hash__(self) -> int:
-        return hash(frozenset(self._values))
+class _FrozenDict[V](frozendict[str, V]):
+    """A ``frozendict`` that is printed like a ``dict``, as the manual's examples show it."""
 
     def __repr__(self) -> str:
-        return repr(self._values)
+        return repr(dict(self))
 
 
-_FrozenMapping = Annotated[
-    Mapping[str, _ValueT],
+type _FrozenMapping[V] = Annotated[
+    Mapping[str, V],
     AfterValidator(_FrozenDict),
     WrapSerializer(lambda mapping, serialise: serialise(dict(mapping))),
-    Field(validate_default=True),
 ]
 
 
@@ -78,7 +60,7 @@ class Report(_Model):
     rx: AwareDatetime
     period: str | None = None
     summary: str | None = None
-    figures: _FrozenMapping[Decimal] = {}
+    figures: _FrozenMapping[Decimal] = _FrozenDict()
     evidence: tuple[CitedFile, ...] = ()
 
 
@@ -141,7 +123,7 @@ class Ballot(_Model):
     round: int = 1
     nominees: tuple[str, ...] = ()
     closes: AwareDatetime | None = None
-    votes: _FrozenMapping[int] = {}
+    votes: _FrozenMapping[int] = _FrozenDict()
     needed: int | None = None
     passed: tuple[str, ...] = ()
     chosen: tuple[str, ...] = ()
@@ -205,6 +187,6 @@ class Task(_Model):
     overdue: bool = False
     last_day: date | None = None
     until: AwareDatetime | None = None
-    ids: _FrozenMapping[str | int] = {}
+    ids: _FrozenMapping[str | int] = _FrozenDict()
     url: str = ""
     file: CitedFile | None = None

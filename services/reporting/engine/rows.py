@@ -8,7 +8,6 @@ stay cached between batches.
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from operator import itemgetter
-from types import MappingProxyType
 from typing import Any, Final
 
 from sqlalchemy import Connection, Table, func, select
@@ -37,7 +36,7 @@ class BufferedRows:
         self,
         generation: int,
         tables: Iterable[Table],
-        elsewhere: Mapping[str, Callable[[list[Row]], None]] = MappingProxyType({}),
+        elsewhere: Mapping[str, Callable[[list[Row]], None]] = frozendict(),
     ) -> None:
         """
         Create an empty row cache.

@@ -12,7 +12,6 @@ import time
 from array import array
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import accumulate
-from types import MappingProxyType
 from typing import IO, Any, Final, NamedTuple
 
 from sqlalchemy import Engine, Table, select
@@ -51,7 +50,7 @@ def fingerprints_of_snapshot(
     *,
     bound_to_log: bool = True,
     projections: Iterable[Projection] = ALL,
-    elsewhere: Mapping[str, RowDigests] = MappingProxyType({}),
+    elsewhere: Mapping[str, RowDigests] = frozendict(),
 ) -> dict[str, str]:
     """
     Return the content hash (fingerprint) of each read model in a database snapshot.

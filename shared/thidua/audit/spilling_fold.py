@@ -14,7 +14,6 @@ from contextlib import suppress
 from datetime import datetime
 from functools import cache
 from tempfile import TemporaryFile
-from types import MappingProxyType
 from typing import IO, Any, Final
 
 from thidua.deciding.state import Folded
@@ -27,10 +26,6 @@ OPEN_CYCLE_SWEEPS: Final = 10
 """The number of sweeps for which an open cycle must be unchanged before it is spilled. A closed one needs one."""
 CACHE_BYTES: Final = 2_000_000
 """The pickled size of the spilled states that are cached, because each event also reads the previous year."""
-
-
-def _read_only(items: dict[Any, Any]) -> Mapping[Any, Any]:
-    return MappingProxyType(items)
 
 
 @cache
@@ -53,12 +48,10 @@ def _linked_list(kind: type, link: str, nodes: list[dict[str, Any]]) -> object:
 
 
 class _StatePickler(pickle.Pickler):
-    """A pickler that also handles read-only mappings, and linked lists that are longer than the recursion limit."""
+    """A pickler that also handles linked lists that are longer than the recursion limit."""
 
     def reducer_override(self, value: Any) -> Any:
         kind: type = type(value)
-        if kind is MappingProxyType:
-            return _read_only, (dict(value),)
         if (layout := _linked_list_fields(kind)) is None:
             return NotImplemented
         (link, names), nodes = layout, []

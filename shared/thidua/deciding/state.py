@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Container, Iterable, Mapping
 from functools import cache, lru_cache
-from types import MappingProxyType
 from typing import Any
 
 from thidua.contracts import CONTRACTS, Event, EventData
@@ -66,7 +65,7 @@ class Folded[S]:
         judge: Judge[S],
         parent: Folded[S] | None = None,
         *,
-        earlier: Mapping[str, S] = MappingProxyType({}),
+        earlier: Mapping[str, S] = frozendict(),
     ) -> None:
         self.judge = judge
         self.parent = parent

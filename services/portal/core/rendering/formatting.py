@@ -7,7 +7,6 @@ from copy import copy
 from datetime import date, datetime, time
 from decimal import Decimal, InvalidOperation
 from functools import cached_property
-from types import MappingProxyType
 from typing import Any, Final
 from urllib.parse import quote, urlencode
 
@@ -439,9 +438,7 @@ class Formatter:
         )
         return ", ".join(shown) if is_list and shown != codes and len(codes) > 1 else name(fact)
 
-    def format_refusal_detail(
-        self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})
-    ) -> str:
+    def format_refusal_detail(self, fact: str, of_year: Mapping[str, str] = frozendict()) -> str:
         """
         Format a value for display in the message that explains why an event was refused.
 

@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 from datetime import time
 from decimal import Decimal
 from itertools import compress
-from types import MappingProxyType
 from typing import Any, Final, Literal, NamedTuple
 
 from pydantic import ValidationError
@@ -25,7 +24,7 @@ Kind = Literal[
     "line", "text", "number", "whole", "day", "time", "share", "yes", "choice", "file", "data"
 ]
 """A ``file`` is a stored file's description, and ``data`` a JSON value that an import supplies."""
-NO_OPTIONS: Final[Mapping[str, str]] = MappingProxyType({})
+NO_OPTIONS: Final[Mapping[str, str]] = frozendict()
 YES: Final = "yes"
 _BARE_SHARE: Final = re.compile(r"[\d\s/%]+")
 _COMPARISONS: Final = {"at-least": "≥", "more-than": ">", None: ""}

@@ -1,7 +1,6 @@
 """What a topic gives to the workspace, and the steps that turn a draft into a plan and tables."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from types import MappingProxyType
 from typing import NamedTuple
 
 from services.portal.core.signing.findings import Finding
@@ -39,8 +38,8 @@ class Part(NamedTuple):
     tables: Callable[[], Iterable[Table]] = tuple
     notes: Callable[[], Iterable[Note]] = tuple
     order: int = 0
-    pages: Mapping[str, Callable[[], list[Table]]] = MappingProxyType({})
-    done_by: Mapping[str, Sequence[Cell]] = MappingProxyType({})
+    pages: Mapping[str, Callable[[], list[Table]]] = frozendict()
+    done_by: Mapping[str, Sequence[Cell]] = frozendict()
     terms: Terms | None = None
     """The cluster's terms for the later parts and the page. The read models know them only once they are signed."""
 

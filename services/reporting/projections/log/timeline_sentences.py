@@ -5,7 +5,6 @@ from collections.abc import Collection, Mapping
 from contextlib import suppress
 from datetime import date
 from decimal import Decimal
-from types import MappingProxyType
 from typing import Any, Final, NamedTuple
 
 from thidua.clock import LOCAL, local_day, parse_instant
@@ -61,8 +60,8 @@ class Variant(NamedTuple):
 
     vi: str
     en: str
-    figures: Mapping[str, int] = MappingProxyType({})
-    names: Mapping[str, Bilingual] = MappingProxyType({})
+    figures: Mapping[str, int] = frozendict()
+    names: Mapping[str, Bilingual] = frozendict()
 
 
 def describe_recorded_entry(
