@@ -14,7 +14,7 @@ import pytest
 lazy from click.testing import Result
 
 from services.reporting.engine.columns import METADATA
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.fingerprint import projection_versions
 from services.reporting.queries.spreadsheets import csv_cell
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS

@@ -21,8 +21,8 @@ def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool 
 
 
 columns.define_table = changed
-from services.reporting import projections  # noqa: E402 - after the change above
 from services.reporting.engine.projection import Projection  # noqa: E402 - after the change above
+from services.reporting.projections import catalogue  # noqa: E402 - after the change above
 from services.reporting.projections.log import timeline  # noqa: E402 - after the change above
 from services.reporting.projections.nominations import ELIGIBILITY  # noqa: E402 - after the change above
 from thidua.cli.app import main  # noqa: E402 - after the change above
@@ -35,9 +35,9 @@ if CHANGE == "model-added":
         1,
         READ_MODEL("colours", "Màu", "Colours", columns.text_column("unit", key=True)),
     )
-    projections.ALL = (*projections.ALL, new)
+    catalogue.ALL = (*catalogue.ALL, new)
 elif CHANGE == "model-gone":
-    projections.ALL = tuple(one for one in projections.ALL if one is not ELIGIBILITY)
+    catalogue.ALL = tuple(one for one in catalogue.ALL if one is not ELIGIBILITY)
 elif CHANGE == "meaning-changed":
     ELIGIBILITY.handlers.clear()
     ELIGIBILITY.version += 1

@@ -8,7 +8,7 @@ lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import FencedError, all_generations, read_transaction
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import log_position_at_time
 from services.reporting.projections.scoring.ranking import find_ranking

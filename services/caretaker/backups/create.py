@@ -58,7 +58,7 @@ from services.notifications.backup import export_subscriptions
 from services.reporting.engine.database import all_generations, read_transaction
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.fingerprint import (
     fingerprints_of_snapshot,
     is_built_by_this_release,

@@ -12,7 +12,7 @@ from services.reporting.engine.database import open_engine, write_transaction
 from services.reporting.engine.empty_tables import copy_empty_tables
 from services.reporting.engine.rows import BufferedRows
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.live import Projector
 from services.reporting.projector.rebuild import BATCH_SIZE, PageReader
 from thidua.errors import LogCorruptError

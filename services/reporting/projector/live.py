@@ -30,7 +30,7 @@ from services.reporting.engine.database import (
 from services.reporting.engine.projected_entry import UnprojectableError, read_batch
 from services.reporting.engine.projection import Projection, ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projections.log.parked import park_entries, parked
 from services.reporting.projector.rebuild import switch_generation
 from thidua.errors import LogCorruptError, RetryError, StopError

@@ -26,7 +26,7 @@ from services.reporting.engine.projected_entry import (
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projections.log.parked import park_entries
 from services.reporting.projector.fingerprint import (
     RowDigests,

@@ -9,7 +9,7 @@ from typing import Any, Final
 lazy from sqlalchemy import Table
 
 from services.reporting.engine.columns import DESCRIPTION_KEY, canonical_json
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.queries.spreadsheets import Cell, Sheet, build_xlsx_workbook, csv_file
 from thidua.clock import LOCAL, parse_instant
 lazy from services.reporting.engine.rows import Row

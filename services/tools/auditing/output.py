@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from services.reporting.engine.columns import canonical_json
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.queries.open_data import CURRENT
 from services.tools.auditing.names import with_names
 from thidua.clock import LOCAL, parse_instant

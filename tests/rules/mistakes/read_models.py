@@ -13,7 +13,7 @@ from services.reporting.engine.database import (
 from services.reporting.engine.projected_entry import ProjectedEntry
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.queries.outcome import read_cycle_outcome
 from thidua.clock import format_instant
 from thidua.contracts.registry import service_of

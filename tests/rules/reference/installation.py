@@ -17,7 +17,7 @@ from services.reporting.engine.projected_entry import ProjectedEntry
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projections.recording.records import open_disputes
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballots import ballots

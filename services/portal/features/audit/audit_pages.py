@@ -18,7 +18,7 @@ from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.core.sealed_entries import read_archived_entry_with_proof
 from services.portal.features.audit.entry_way import trace_entry
 from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projections.log.corrections import list_corrections
 from services.reporting.projections.log.parked import parked_entries
 from services.reporting.projections.log.refused import find_refused_event

@@ -8,7 +8,7 @@ from fastapi.responses import HTMLResponse, Response
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.reporting.engine.columns import DESCRIPTION_KEY
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.queries.log.search_queries import published_rows
 lazy from services.portal.core.routing import Site

@@ -10,7 +10,7 @@ from html import unescape
 import pytest
 
 from services.reporting.engine.withholding import WITHHELD
-from services.reporting.projections import ALL
+from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.fingerprint import compute_fingerprints
 from tests.portal.features.takedowns.withheld_year import (
     MARKER,
