@@ -146,8 +146,7 @@ def test_every_rule_takes_its_event_type_and_is_named_after_it(service):
         if issubclass(kind, DerivedEventData):
             continue
         rule = inspect.unwrap(topic.rules[kind])
-        annotation = next(iter(rule.__annotations__.values()))
-        taken = eval(annotation, rule.__globals__)
+        taken = next(iter(rule.__annotations__.values()))
         assert issubclass(kind, taken), f"{rule.__module__}: {rule.__name__} does not take {kind}"
         if taken is kind:
             assert rule.__name__ == f"decide_{kind.word().replace('-', '_')}"

@@ -57,5 +57,7 @@ def test_a_machine_without_a_safe_key_store_is_told_so_and_what_to_do(store: Mem
 
 def test_without_its_library_there_is_no_key_store(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "keyring", None)
+    # An earlier test may have resolved the module's import.
+    exec("lazy import keyring", vars(sys.modules[passphrase_in_store.__module__]))
     with pytest.raises(NoKeyStoreError, match=r"thidua\[keystore\]"):
         passphrase_in_store(NAME, draw, new=True)
