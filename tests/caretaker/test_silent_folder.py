@@ -49,7 +49,7 @@ def silent(folder):
 
 
 def waiting_threads():
-    return sum(thread.name == "backup-folder" for thread in threading.enumerate())
+    return sum(thread.name == "folder" for thread in threading.enumerate())
 
 
 @pytest.fixture

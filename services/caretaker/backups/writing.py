@@ -20,6 +20,7 @@ from thidua.clock import WallClock
 from thidua.language import both
 from thidua.log import Names
 from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.stream_reader import new_client, wait_for_redis
 lazy from services.caretaker.backups.manifest import Manifest
 lazy from services.caretaker.backups.replayed import Replayed
@@ -44,6 +45,8 @@ async def write_backup(
 ) -> tuple[Manifest, str]:
     """Write a backup like :func:`back_up_from_settings`, without allowing the log to be trimmed up to it."""
     address = settings.commit_point_evidence_address
+    # Only a bucket can have files that this machine lacks, from other hosts or from an earlier release.
+    bucket = BucketStore(address) if isinstance(address, BucketAddress) else None
     async with _open_log(settings) as log:
         sources = BackupSources(
             log=log,
@@ -55,7 +58,7 @@ async def write_backup(
             vault=settings.vault_url is not None,
             configuration=configuration,
             notifications=settings.notifications_dir,
-            committed_evidence=None if address is None else BucketStore(address),
+            committed_evidence=bucket,
             has_commit_point=await log.has_commit_point(),
             fills_evidence_gaps=fills_evidence_gaps,
             access=settings.access_mode,

@@ -17,6 +17,7 @@ from typing import Final, NamedTuple
 from services.common.installation.suggestions import restart_after_mounting
 from thidua.errors import RetryError
 from thidua.language import both, concat
+from thidua_server.service.daemon_threads import start_thread
 
 ANSWER_SECONDS: Final = 20.0
 """Long enough for a NAS to wake its disks."""
@@ -90,18 +91,3 @@ def real_path(folder: Path, seconds: float | None = None) -> Path:
         return reach(folder, folder.resolve, seconds)
     except FolderSilentError:
         return Path(os.path.abspath(folder))  # noqa: PTH100 - unlike resolve, it reads nothing
-
-
-def start_thread[T](work: Callable[[], T]) -> futures.Future[T]:
-    """Run *work* in a new thread. Unlike an executor's, it does not keep the process from ending."""
-    outcome: futures.Future[T] = futures.Future()
-    outcome.set_running_or_notify_cancel()
-
-    def run() -> None:
-        try:
-            outcome.set_result(work())
-        except BaseException as error:  # noqa: BLE001 - raised again by whoever asks for the result
-            outcome.set_exception(error)
-
-    threading.Thread(target=run, name="backup-folder", daemon=True).start()
-    return outcome

@@ -1,4 +1,4 @@
-"""Evidence storage in an S3-compatible bucket, which the doors of several hosts may share."""
+"""Evidence storage in an S3-compatible bucket, which the doors of several hosts may share, or in the commit point's folder."""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -13,7 +13,8 @@ from services.door.evidence.store import (
     translate_disk_full,
     verified_chunks,
 )
-from thidua_server.service.bucket import Bucket, BucketAddress, BucketUnavailableError
+from thidua_server.service.object_store import StoreAddress, open_store
+from thidua_server.service.place_errors import PlaceUnavailableError
 
 READ_SECONDS: Final = 15
 """A server may take this long to acknowledge a large file."""
@@ -28,8 +29,8 @@ class BucketStore:
     The bucket writes each object atomically and rejects a second write to the same name.
     """
 
-    def __init__(self, address: BucketAddress, scratch: Path | None = None) -> None:
-        self.bucket = Bucket(address, read_seconds=READ_SECONDS)
+    def __init__(self, address: StoreAddress, scratch: Path | None = None) -> None:
+        self.bucket = open_store(address, read_seconds=READ_SECONDS)
         self._scratch = scratch
         self._records: dict[str, FileUsageRecord] = {}
 
@@ -135,5 +136,5 @@ def _translate_errors() -> Iterator[None]:
     """Convert the bucket's failures to :class:`StoreUnavailableError`."""
     try:
         yield
-    except BucketUnavailableError as error:
+    except PlaceUnavailableError as error:
         raise StoreUnavailableError(f"{error.address}: {error.reason}") from error

@@ -8,41 +8,20 @@ from services.door.evidence.store import (
     EvidenceStore,
     FileUsageRecord,
     FolderStore,
-    StoreUnavailableError,
     copy_upload,
 )
-from thidua_server.service.bucket import BucketUnavailableError
-from thidua_server.service.commit_point import CommitPoint, CommitPointError
 
 
 class MigratingStore:
-    """
-    An evidence store that writes to *bucket*, and also serves and deletes the files that are still in *local*.
+    """An evidence store that writes to *bucket*, and also serves and deletes the files that are still in *local*."""
 
-    If the bucket is part of a *commit_point*, it counts as unavailable until the judges have set that up for
-    this log: they may reject it, and its files may be another log's.
-    """
-
-    def __init__(
-        self, local: FolderStore, bucket: EvidenceStore, commit_point: CommitPoint | None = None
-    ) -> None:
+    def __init__(self, local: FolderStore, bucket: EvidenceStore) -> None:
         self.local = local
         self._bucket = bucket
-        self._unconfirmed = commit_point
 
     @property
     def bucket(self) -> EvidenceStore:
-        """The store in the bucket. Raises :class:`StoreUnavailableError` until it is known to be this log's."""
-        if (commit_point := self._unconfirmed) is not None:
-            try:
-                identity = commit_point.identity()
-                commit_point.check_open()
-            except (BucketUnavailableError, CommitPointError) as error:
-                raise StoreUnavailableError(str(error)) from error
-            if identity is None:
-                reason = f"{commit_point.bucket.address} is not set up as the commit point yet"
-                raise StoreUnavailableError(reason)
-            self._unconfirmed = None
+        """The store in the bucket."""
         return self._bucket
 
     def put(self, sha256: str, source: Path) -> None:
@@ -76,6 +55,10 @@ class MigratingStore:
         """Delete an upload from both stores."""
         self.local.delete(use)
         self.bucket.delete(use)
+
+    def unsettled(self) -> list[FileUsageRecord]:
+        """Return the uploads for which :meth:`move` has something to do."""
+        return self.local.usage_records()
 
     def move(self, use: FileUsageRecord) -> None:
         """Copy a local upload to the bucket, verify the copy, and delete the original. Hold the deletion lock."""

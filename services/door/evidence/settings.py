@@ -8,6 +8,7 @@ lazy from cryptography.x509 import load_pem_x509_certificates  # rarely needed
 
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.migration import MigratingStore
+from services.door.evidence.mirror import MirroredStore
 from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
 from thidua.errors import MalformedError, SettingsError
 from thidua.file_types import DEFAULT_TYPES, EXTENSIONS
@@ -15,6 +16,7 @@ from thidua.language import message_of
 from thidua.signing import SigningKey
 from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.object_store import StoreAddress
 from thidua_server.service.settings import Settings
 lazy from services.door.evidence.revocation import parse_revocation_lists
 
@@ -34,13 +36,13 @@ class EvidenceStoreSettings(Settings):
     evidence_secret_key: SecretStr = SecretStr("")
 
     @property
-    def commit_point_evidence_address(self) -> BucketAddress | None:
+    def commit_point_evidence_address(self) -> StoreAddress | None:
         """The commit point's folder for evidence files, unless they have a bucket of their own."""
         address = None if self.evidence_bucket else self.commit_point_address
         return None if address is None else address.subfolder(COMMIT_POINT_FOLDER)
 
     @property
-    def evidence_address(self) -> BucketAddress | None:
+    def evidence_address(self) -> StoreAddress | None:
         """The bucket folder that stores the evidence files, or ``None`` if the local folder does."""
         if not self.evidence_bucket:
             return self.commit_point_evidence_address
@@ -54,13 +56,15 @@ class EvidenceStoreSettings(Settings):
         )
 
     def open_store(self, folder: Path) -> EvidenceStore:
-        """Return the evidence store: a bucket if one is configured, otherwise *folder*."""
+        """Return the evidence files' store: their own bucket, *folder* together with the commit point, or *folder* alone."""
         address = self.evidence_address
         if address is None:
             return FolderStore(folder)
         bucket = BucketStore(address, scratch=folder / SPOOL_FOLDER)
         commit_point = None if self.evidence_bucket else CommitPoint.from_settings(self)
-        return MigratingStore(FolderStore(folder), bucket, commit_point)
+        if commit_point is None:
+            return MigratingStore(FolderStore(folder), bucket)
+        return MirroredStore(FolderStore(folder), bucket, commit_point)
 
 
 class EvidenceSettings(EvidenceStoreSettings):

@@ -13,6 +13,7 @@ from services.common.parser_runner import ParserLimitError
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type
 from services.door.evidence.migration import MigratingStore
+from services.door.evidence.mirror import MirroredStore
 from services.door.evidence.scanning import (
     NoScanResultError,
     Scan,
@@ -36,6 +37,8 @@ log = structlog.get_logger(__name__)
 
 RELOAD_MS: Final = 60_000
 """The interval in milliseconds for reloading the records that other replicas have added to the store."""
+FOLDER_RELOAD_MS: Final = 3_600_000
+"""The same for a commit point's folder, which is slow to list, and to which no other host adds anything."""
 REJECTION_RETENTION_MS: Final = 7 * 86_400_000
 """The time in milliseconds for which the reason for a rejected upload is kept."""
 MOVES_PER_ROUND: Final = 10
@@ -72,6 +75,8 @@ class StorageWorker:
         self.uses: dict[str, FileUsageRecord] = {}
         self.fault: str | None = None
         self._by_file: dict[str, list[FileUsageRecord]] = {}
+        has_one_host = isinstance(store, MirroredStore) and store.has_one_host
+        self._reload_ms = FOLDER_RELOAD_MS if has_one_host else RELOAD_MS
         self._reloaded_ms = 0
         self._round_began_ms: int | None = None
         self._cache_lock = threading.Lock()
@@ -92,7 +97,7 @@ class StorageWorker:
             self._update_cache(cached, self.store.usage_records(sha256))
 
     def durable_uses(self) -> list[FileUsageRecord]:
-        """Return the usage records, oldest first, except those that have yet to be moved to the bucket."""
+        """Return the usage records, oldest first, except those that have yet to be moved or copied."""
         return sorted(use for name, use in [*self.uses.items()] if name not in self._unmoved)
 
     def usage_records_for_file(self, sha256: str) -> list[FileUsageRecord]:
@@ -117,8 +122,10 @@ class StorageWorker:
         """Verify completed uploads, store the clean ones, delete expired ones, and move some local files."""
         self._round_began_ms = now_ms
         try:
-            if self.fault == "store" or now_ms - self._reloaded_ms >= RELOAD_MS:
+            if self.fault == "store" or now_ms - self._reloaded_ms >= self._reload_ms:
                 self.reload()
+                if isinstance(self.store, MigratingStore):
+                    self._unmoved = {use.id: use for use in self.store.unsettled()}
                 self._reloaded_ms = now_ms
                 self._damaged.clear()
                 self.spool.delete_old_rejections(now_ms - REJECTION_RETENTION_MS)

@@ -199,17 +199,17 @@ def _holds_log(commit_point: CommitPoint, record: GenesisRecord) -> bool:
 def _add_committed_contents(contents: LogContents, commit_point: CommitPoint) -> LogContents:
     """Add what the bucket holds, which may be all that is left of the log."""
     last = max((batch.last for batch in commit_point.batches()), default=0)
-    evidence = sum(1 for _ in commit_point.bucket.names(f"{COMMIT_POINT_FOLDER}/files/"))
+    evidence = sum(1 for _ in commit_point.store.names(f"{COMMIT_POINT_FOLDER}/files/"))
     return replace(
         contents,
         entries=max(contents.entries, last),
-        evidence=contents.evidence + evidence,
+        evidence=max(contents.evidence, evidence),
     )
 
 
 def _delete_commit_point(commit_point: CommitPoint) -> None:
     """Delete the evidence, then the log from its end, so that an interrupted run leaves a log that is recognised."""
-    bucket = commit_point.bucket
+    bucket = commit_point.store
     batches = sorted(bucket.names("log/"), reverse=True)
     for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, CLOSED, IDENTITY):
         bucket.delete(name)

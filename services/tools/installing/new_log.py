@@ -36,8 +36,8 @@ from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
 from thidua_server.redis_log.redis_log import RedisLog
-from thidua_server.service.bucket import Bucket, BucketAddress
 from thidua_server.service.commit_point import IDENTITY
+from thidua_server.service.object_store import StoreAddress, open_store
 from thidua_server.service.settings import Settings
 from thidua_server.service.stream_reader import new_client, wait_for_redis
 
@@ -72,7 +72,7 @@ class LogLostError(ThiduaError):
 class CommitPointInUseError(ThiduaError):
     """A new log cannot be initialised, because the commit point already holds one."""
 
-    def __init__(self, address: BucketAddress) -> None:
+    def __init__(self, address: StoreAddress) -> None:
         restore = operator_command("recover")
         super().__init__(
             f"{address}: "
@@ -255,11 +255,11 @@ def is_log_initialised(
     return False
 
 
-def check_commit_point_unused(address: BucketAddress | None) -> None:
+def check_commit_point_unused(address: StoreAddress | None) -> None:
     """Raise :class:`CommitPointInUseError` if a commit point is configured and holds a log. Call this before creating keys."""
     if address is not None:
-        with closing(Bucket(address)) as bucket:
-            if bucket.read(IDENTITY) is not None:
+        with closing(open_store(address)) as store:
+            if store.read(IDENTITY) is not None:
                 raise CommitPointInUseError(address)
 
 

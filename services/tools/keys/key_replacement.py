@@ -135,7 +135,7 @@ class KeyReplacement:
         for path in services:
             self._load_or_create(path)
         if self.commit_point is not None:
-            self.commit_point.bucket.write(LOG_KEYS, write_log_keys(log_keys))
+            self.commit_point.store.write(LOG_KEYS, write_log_keys(log_keys))
         countersign_archive(self.public, signer, log_keys)
         return log_keys
 

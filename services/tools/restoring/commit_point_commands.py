@@ -41,8 +41,8 @@ from thidua.cli.answers import AsJson, Exit, show
 from thidua.cli.help import command_help
 from thidua.errors import SettingsError
 from thidua.language import both, concat, labelled
+from thidua_server.service.object_store import StoreAddress
 lazy from thidua_server.redis_log.redis_log import RedisLog
-lazy from thidua_server.service.bucket import BucketAddress
 lazy from thidua_server.service.commit_point import CommitPoint
 
 app = typer.Typer(
@@ -94,7 +94,7 @@ def check(
             stored |= _stored_evidence(settings.commit_point_evidence_address)
     has_evidence = settings.commit_point_evidence_address is not None
     document = {
-        "commit_point": str(commit_point.bucket.address),
+        "commit_point": str(commit_point.store.address),
         "origin": restoration.origin,
         "position": restoration.kept.position,
         "compared": sealed.size,
@@ -224,7 +224,7 @@ async def _disable(
     }
 
 
-def _download_evidence(address: BucketAddress, folder: Path | None) -> tuple[int, list[str]]:
+def _download_evidence(address: StoreAddress, folder: Path | None) -> tuple[int, list[str]]:
     """Copy the bucket's evidence to *folder*; return the number of files, and the hashes of those that are unreadable."""
     store = BucketStore(address)
     with closing(store.bucket):
@@ -252,7 +252,7 @@ def _download_evidence(address: BucketAddress, folder: Path | None) -> tuple[int
     return len({use.sha256 for use in uses} - failed), sorted(failed)
 
 
-def _stored_evidence(address: BucketAddress | None) -> set[str]:
+def _stored_evidence(address: StoreAddress | None) -> set[str]:
     if address is None:
         return set()
     store = BucketStore(address)

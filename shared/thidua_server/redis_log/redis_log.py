@@ -119,6 +119,16 @@ class RedisLog:
         """Return whether every entry is stored in a bucket (the commit point) before it is appended."""
         return bool(await self._commit_mark())
 
+    async def was_compared(self) -> bool:
+        """Return whether this run of Redis has been compared with the commit point. If not, it may be a snapshot that is behind."""
+        compared = await self.client.hget(self.names.offsets, "compared")
+        return bool(compared == (await self.gate()).run_id.encode())
+
+    async def is_commit_failing(self) -> bool:
+        """Return whether the judges have reported that they cannot use the commit point, so that events wait."""
+        committed, failing = await self.client.hmget(self.names.offsets, ["committed", "failing"])
+        return bool(committed and failing)
+
     async def admit(
         self,
         items: Sequence[Admission],

@@ -18,8 +18,9 @@ lazy from botocore.handlers import add_expect_header
 lazy from botocore.session import Session
 lazy from urllib3.exceptions import HTTPError
 
-from thidua.errors import RetryError, SettingsError
+from thidua.errors import SettingsError
 from thidua.language import both, concat
+from thidua_server.service.place_errors import PlaceUnavailableError
 lazy from thidua.network import failure_reason, is_local
 
 CONNECT_SECONDS: Final = 3
@@ -34,7 +35,7 @@ _PATH: Final = re.compile(r"/([a-z0-9][a-z0-9.-]{2,62})((?:/[\w.-]+)*)/?")
 _EXAMPLE: Final = "https://ACCESS_KEY:SECRET_KEY@s3.example.vn/bucket/folder"
 
 
-class BucketUnavailableError(RetryError):
+class BucketUnavailableError(PlaceUnavailableError):
     """The bucket did not respond, or rejected the request."""
 
     remedy = both(
@@ -43,11 +44,8 @@ class BucketUnavailableError(RetryError):
     )
 
     def __init__(self, address: BucketAddress, reason: str) -> None:
-        super().__init__(
-            concat(both("không dùng được kho", "cannot use the bucket"), f" {address}: ", reason)
-        )
-        self.address = address
-        self.reason = reason
+        fault = both("không dùng được kho", "cannot use the bucket")
+        super().__init__(concat(fault, f" {address}: ", reason), address, reason)
 
 
 class BucketRefusedError(BucketUnavailableError):

@@ -1,7 +1,7 @@
 """
-The commit point: a copy of the log in a bucket, which decides what the log contains.
+The commit point: a copy of the log in a bucket or a folder on other hardware, which decides what the log contains.
 
-Each appended batch is one object, ``log/<first position>``, and the bucket creates an object only if its name
+Each appended batch is one object, ``log/<first position>``, and the store creates an object only if its name
 is unused. A writer uses a name only after it has seen the batch that ends just before it. The objects
 therefore form a single history without gaps or overlaps, however many writers there are.
 """
@@ -17,7 +17,8 @@ from typing import Final, Self
 
 from thidua.errors import StopError
 from thidua.language import both
-from thidua_server.service.bucket import Bucket
+from thidua_server.service.object_store import ObjectStore, open_store
+from thidua_server.service.shared_folder import FolderAddress
 lazy from thidua_server.service.settings import Settings
 
 FORMAT: Final = 1
@@ -33,7 +34,7 @@ class CommitPointError(StopError):
 
     remedy = both(
         "Không xóa gì trong kho; chạy thidua commit-point check.",
-        "Delete nothing in the bucket; run thidua commit-point check.",
+        "Delete nothing in the commit point; run thidua commit-point check.",
     )
 
     def __init__(self, vi: str, en: str) -> None:
@@ -85,17 +86,22 @@ class Batch:
 
 
 class CommitPoint:
-    """The log named *origin* in a bucket. The methods block, and raise ``BucketUnavailableError`` if the bucket fails."""
+    """The log named *origin* in a *store*. The methods block, and raise ``PlaceUnavailableError`` if the store fails."""
 
-    def __init__(self, bucket: Bucket, origin: str) -> None:
-        self.bucket = bucket
+    def __init__(self, store: ObjectStore, origin: str) -> None:
+        self.store = store
         self.origin = origin
 
     @classmethod
     def from_settings(cls, settings: Settings) -> Self | None:
         """Return the configured commit point, or ``None`` if there is none."""
         address = settings.commit_point_address
-        return None if address is None else cls(Bucket(address), settings.origin)
+        return None if address is None else cls(open_store(address), settings.origin)
+
+    @property
+    def is_folder(self) -> bool:
+        """Whether the store is a folder, which only one host uses."""
+        return isinstance(self.store.address, FolderAddress)
 
     def identity(self) -> str | None:
         """
@@ -103,7 +109,7 @@ class CommitPoint:
 
         Raise :class:`CommitPointError` if the bucket belongs to another log.
         """
-        content = self.bucket.read(IDENTITY)
+        content = self.store.read(IDENTITY)
         if content is None:
             return None
         try:
@@ -119,40 +125,45 @@ class CommitPoint:
         """Reserve an unused bucket folder for this log, and return the commit point's identity."""
         while (identity := self.identity()) is None:
             document = {"v": FORMAT, "origin": self.origin, "id": secrets.token_hex(8)}
-            self.bucket.create(IDENTITY, json.dumps(document).encode())
+            self.store.create(IDENTITY, json.dumps(document).encode())
         return identity
 
     def mark_closed(self) -> None:
         """Record that the log continues without this commit point, which may therefore lack later entries."""
-        self.bucket.create(CLOSED, b"thidua commit-point disable\n")
+        self.store.create(CLOSED, b"thidua commit-point disable\n")
 
     def is_closed(self) -> bool:
         """Return whether the log has left this commit point."""
-        return self.bucket.read(CLOSED) is not None
+        return self.store.read(CLOSED) is not None
 
     def check_open(self) -> None:
         """Raise :class:`CommitPointError` if the log has left this commit point."""
         if self.is_closed():
             raise CommitPointError(
-                f"sổ đã thôi dùng {self.bucket.address}; hãy đặt địa chỉ kho hiện tại hoặc một thư mục trống",
+                f"sổ đã thôi dùng {self.store.address}; hãy đặt địa chỉ kho hiện tại hoặc một thư mục trống",
                 "the folder was closed by commit-point disable; set the current URL or an empty folder",
             )
 
     def reopen(self) -> None:
         """Let the log continue here, once the loss of any later entries has been recorded."""
-        self.bucket.delete(CLOSED)
+        self.store.delete(CLOSED)
 
     def probe(self) -> None:
         """Raise :class:`CommitPointError` unless the bucket lets only one of several writers create an object."""
         name = f"probe/{secrets.token_hex(8)}"
         contents = (b"first writer", b"second writer", b"late writer")
         with ThreadPoolExecutor(2) as pool:
-            created = [*pool.map(lambda content: self.bucket.create(name, content), contents[:2])]
-        created.append(self.bucket.create(name, contents[2]))
-        stored = self.bucket.read(name)
-        self.bucket.delete(name)
+            created = [*pool.map(lambda content: self.store.create(name, content), contents[:2])]
+        created.append(self.store.create(name, contents[2]))
+        stored = self.store.read(name)
+        self.store.delete(name)
         winners = {content for content, won in zip(contents, created, strict=True) if won}
         if stored not in contents[:2] or winners - {stored}:
+            if self.is_folder:
+                raise CommitPointError(
+                    "ổ này ghi đè tệp đã có; hãy dùng ổ khác",
+                    "the share replaces existing files; use another one",
+                )
             raise CommitPointError(
                 "máy chủ S3 ghi đè dù có If-None-Match; hãy dùng máy chủ khác",
                 "the S3 server overwrites objects despite If-None-Match; use another server",
@@ -160,14 +171,14 @@ class CommitPoint:
 
     def commit(self, batch: Batch) -> Batch:
         """Store *batch* unless its first position is taken, and return the batch that is stored there."""
-        while not self.bucket.create(_name(batch.first), batch.to_bytes()):
+        while not self.store.create(self._name(batch.first), batch.to_bytes()):
             if (stored := self.batch_at(batch.first)) is not None:
                 return stored
         return batch
 
     def batch_at(self, first: int) -> Batch | None:
         """Return the batch that starts at position *first*, if there is one."""
-        content = self.bucket.read(_name(first))
+        content = self.store.read(self._name(first))
         return None if content is None else Batch.from_bytes(first, content)
 
     def last_batch_from(self, position: int) -> Batch | None:
@@ -194,15 +205,20 @@ class CommitPoint:
             while page := list(islice(positions, 4 * _PARALLEL_READS)):
                 for batch in pool.map(self.batch_at, page):
                     if batch is None or batch.first != after + 1:
-                        missing = _name(after + 1)
+                        missing = self._name(after + 1)
                         raise CommitPointError(f"thiếu {missing}", f"{missing} is missing")
                     yield batch
                     after = batch.last
 
     def _first_positions(self, after: int) -> Iterator[int]:
-        for name in self.bucket.names(_FOLDER, after=_name(after)):
-            if (digits := name.removeprefix(_FOLDER)).isdecimal():
+        for name in self.store.names(_FOLDER, after=self._name(after)):
+            if (digits := name.removeprefix(_FOLDER).replace("/", "")).isdecimal():
                 yield int(digits)
+
+    def _name(self, first: int) -> str:
+        # A folder can only be listed whole, so it gets a subfolder for each thousand positions.
+        name = _name(first)
+        return f"{name[:-3]}/{name[-3:]}" if self.is_folder else name
 
 
 def _name(first: int) -> str:

@@ -22,8 +22,8 @@ from thidua.errors import StopError
 from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed, Names
 from thidua.log.names import parse_stream_id
 from thidua_server.redis_log.redis_log import Script, parse_append_reply
-from thidua_server.service.bucket import BucketUnavailableError
 from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
+from thidua_server.service.place_errors import PlaceUnavailableError
 from thidua_server.service.replayed_append import describe_batch
 from thidua_server.service.whole_log import Sealed, WholeLog, whole_log
 lazy from thidua_server.service.settings import Settings
@@ -91,7 +91,7 @@ class CommittingLog(WholeLog):
         try:
             with self._recording_faults():
                 answer = await self._commit_and_append(request)
-        except BucketUnavailableError, StopError:
+        except PlaceUnavailableError, StopError:
             return GateClosed(self.fault or "")
         if isinstance(answer, Appended):
             self._has_turn = False
@@ -131,19 +131,35 @@ class CommittingLog(WholeLog):
         Raise :class:`CommitPointError` if the bucket is unsuitable or holds other entries.
         """
         async with self._synchronising:
-            with self._recording_faults():
-                self._next_poll = time.monotonic() + POLL_SECONDS
-                # A bucket that has failed may have lost data or become read-only, so it is checked as at the start.
-                if self.fault is not None:
-                    await asyncio.to_thread(self.commit_point.probe)
-                mark, tail = await self._mark_and_tail()
-                if self.fault is not None or mark != f"{self._identity} {tail}":
-                    await self._compare_and_upload(mark, tail)
-                else:
-                    await self._add_batches_after(tail)
+            run_id = (await self.gate()).run_id
+            try:
+                with self._recording_faults():
+                    await self._synchronise()
+            except PlaceUnavailableError, StopError:
+                await self._report({"failing": "1"})
+                raise
             if self.fault is not None:
                 log.info("commit_point_ready", position=await self.tail())
             self.fault = None
+            await self._report({"failing": "", "compared": run_id})
+
+    async def _synchronise(self) -> None:
+        self._next_poll = time.monotonic() + POLL_SECONDS
+        # A store that has failed may have lost data or become read-only, so it is checked as at the start.
+        if self.fault is not None:
+            await asyncio.to_thread(self.commit_point.probe)
+        mark, tail = await self._mark_and_tail()
+        if self.fault is not None or mark != f"{self._identity} {tail}":
+            await self._compare_and_upload(mark, tail)
+        else:
+            await self._add_batches_after(tail)
+
+    async def _report(self, fields: dict[str, str]) -> None:
+        """Tell the other processes how the comparison ended. Redis syncs every write, so only a change is written."""
+        mark, *stored = await self.client.hmget(self.names.offsets, ["committed", *fields])
+        # Writing to the offsets of an empty log would prevent its initialisation.
+        if mark and [(value or b"").decode() for value in stored] != [*fields.values()]:
+            await self.client.hset(self.names.offsets, mapping=fields)
 
     async def _commit_and_append(self, request: AppendRequest) -> AppendAnswer:
         if not request.entries:
@@ -211,22 +227,24 @@ class CommittingLog(WholeLog):
                 return mark, tail
 
     async def _compare_and_upload(self, mark: str, tail: int) -> None:
-        store = self.commit_point
-        identity = await asyncio.to_thread(store.identity)
+        commit_point = self.commit_point
+        identity = await asyncio.to_thread(commit_point.identity)
         marked_identity, _, marked_position = mark.partition(" ")
         if mark and identity != marked_identity:
             raise CommitPointError(
-                f"sổ đang chốt ở kho khác, không phải {store.bucket.address}; muốn đổi kho: thidua commit-point disable",
+                f"sổ đang chốt ở kho khác, không phải {commit_point.store.address}; muốn đổi kho: thidua commit-point disable",
                 "the log is committed to another bucket; to move it, run thidua commit-point disable",
             )
         if not (identity or tail):
             return
-        await asyncio.to_thread(store.check_open)
-        self._identity = await asyncio.to_thread(store.set_up) if identity is None else identity
+        await asyncio.to_thread(commit_point.check_open)
+        self._identity = (
+            await asyncio.to_thread(commit_point.set_up) if identity is None else identity
+        )
         if not tail:
             await self._add_batches_after(0)
             return
-        batch = await asyncio.to_thread(store.last_batch_from, tail) or Batch(1, ())
+        batch = await asyncio.to_thread(commit_point.last_batch_from, tail) or Batch(1, ())
         await self._check_same_entries(batch, tail)
         while batch.last < tail:
             if mark and tail > int(marked_position):
@@ -241,7 +259,7 @@ class CommittingLog(WholeLog):
             ):
                 raise _differs(batch.last + 1)
             upload = Batch(batch.last + 1, tuple(entry.raw for entry in page))
-            batch = await asyncio.to_thread(store.commit, upload)
+            batch = await asyncio.to_thread(commit_point.commit, upload)
             await self._check_same_entries(batch, tail)
         # This marks Redis even if nothing follows its last entry.
         if mark == f"{self._identity} {batch.last}" or await self._replay(batch.after(tail)):
@@ -296,7 +314,7 @@ class CommittingLog(WholeLog):
     def _recording_faults(self) -> Iterator[None]:
         try:
             yield
-        except (BucketUnavailableError, StopError) as error:
+        except (PlaceUnavailableError, StopError) as error:
             fault = str(error) if isinstance(error, CommitPointError) else f"commit point: {error}"
             if fault != self.fault:
                 log.error("commit_point_failed", reason=fault, remedy=error.diagnostics())  # noqa: TRY400 - an expected fault needs no traceback

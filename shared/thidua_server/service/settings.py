@@ -13,7 +13,10 @@ from pydantic_settings import (
 lazy from pydantic.fields import FieldInfo
 
 from thidua.errors import SettingsError
+from thidua.language import both
 from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.object_store import StoreAddress
+from thidua_server.service.shared_folder import FolderAddress
 
 
 class FileSettingsSource(PydanticBaseSettingsSource):
@@ -41,6 +44,21 @@ class FileSettingsSource(PydanticBaseSettingsSource):
         return list(self.settings_cls.model_fields.items())
 
 
+def parse_commit_point(url: str, folder: Path | None) -> StoreAddress | None:
+    """Return the address that the commit point's two settings give, or ``None`` if both are empty."""
+    if folder is None:
+        return BucketAddress.parse(url, "THIDUA_COMMIT_POINT_URL") if url else None
+    if url or not folder.is_absolute():
+        raise SettingsError(
+            "THIDUA_COMMIT_POINT_FOLDER",
+            both(
+                "cần đường dẫn tuyệt đối, và phải để trống THIDUA_COMMIT_POINT_URL",
+                "it needs an absolute path, and THIDUA_COMMIT_POINT_URL must be empty",
+            ),
+        )
+    return FolderAddress(folder)
+
+
 class Settings(BaseSettings):
     """
     The settings common to all services: the log to use and the addresses of its servers.
@@ -66,6 +84,8 @@ class Settings(BaseSettings):
     """Folder of the archive, if it is accessible locally; takes precedence over ``archive_url``."""
     commit_point_url: SecretStr | None = None
     """The bucket in which every entry is stored before it counts as recorded: ``https://KEY:SECRET@host/bucket/folder``."""
+    commit_point_folder: Path | None = None
+    """A folder on other hardware that is used instead of that bucket; ``thidua second-place`` prepares it."""
     otlp_endpoint: Annotated[str, Field(pattern=r"^https?://[^\s@]+$")] | None = None
     """OTLP/HTTP endpoint of a trace collector, such as ``http://collector:4318``; if unset, tracing is disabled."""
     log_level: Literal["debug", "info", "warning", "error"] = "info"
@@ -76,10 +96,10 @@ class Settings(BaseSettings):
         return self.origin.startswith("sandbox/")
 
     @property
-    def commit_point_address(self) -> BucketAddress | None:
+    def commit_point_address(self) -> StoreAddress | None:
         """The address of the commit point, or ``None`` if the setting is empty. Raises SettingsError if it is invalid."""
         url = self.commit_point_url.get_secret_value().strip() if self.commit_point_url else ""
-        return BucketAddress.parse(url, "THIDUA_COMMIT_POINT_URL") if url else None
+        return parse_commit_point(url, self.commit_point_folder)
 
     @classmethod
     def from_environment(cls) -> Self:

@@ -218,11 +218,16 @@ async def test_doors_on_two_hosts_announce_each_file_once_and_serve_each_others(
         assert (await Sender(second, "SOA").delete(hashes[0])).status_code == 204
         assert (await first.http.head(f"/v1/evidence/{hashes[0]}")).status_code == 404
         assert not [name for name in bucket.names() if hashes[0] in name]
+
+        async def is_gone_from_both_hosts():
+            return not list(tmp_path.glob(f"[ab]/evidence/*/*/{hashes[0]}"))
+
+        await until(is_gone_from_both_hosts, "a host kept its copy of a deleted file")
         await upload(first, "SOA", contents[0])
         assert (await Sender(second, "SOA").fetch(hashes[0])).content == contents[0]
 
 
-async def test_local_files_and_new_uploads_wait_for_the_commit_point_and_then_move_there(
+async def test_local_files_and_new_uploads_wait_for_the_commit_point_and_then_are_in_both_places(
     house, tmp_path, bucket, bucket_url
 ):
     old, new = pdf(4600, "local"), pdf(4601, "during the outage")
@@ -255,7 +260,7 @@ async def test_local_files_and_new_uploads_wait_for_the_commit_point_and_then_mo
         await until(is_settled, "the local files were not moved")
         assert (await Sender(door, "SOA").fetch(old_hash)).content == old
     assert not [name for name in bucket.names() if removed in name]
-    assert not list((tmp_path / "evidence").glob("*/*/*"))
+    assert {path.name for path in (tmp_path / "evidence").glob("files/*/*")} == expected
 
 
 async def test_an_auditor_comes_to_the_same_log(house: DoorStack) -> None:

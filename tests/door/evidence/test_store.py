@@ -25,6 +25,7 @@ from thidua_server.service import bucket as bucket_module
 from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.embedded_redis import free_port
+from thidua_server.service.shared_folder import FolderAddress, SharedFolder
 
 pytestmark = pytest.mark.slow
 
@@ -254,3 +255,33 @@ def test_content_survives_when_another_host_adds_a_record_during_its_deletion(
     deleting.delete(USE)
     assert uploading.usage_records() == [other]
     assert b"".join(uploading.read(SHA)) == FILE
+
+
+@pytest.fixture
+def mirrored(tmp_path):
+    place = SharedFolder(FolderAddress(tmp_path / "nas"))
+    place.prepare()
+    CommitPoint(place, "so.test/p0").set_up()
+    (tmp_path / "machine" / SPOOL_FOLDER).mkdir(parents=True)
+    settings = EvidenceStoreSettings(origin="so.test/p0", commit_point_folder=place.address.path)
+    return settings.open_store(tmp_path / "machine")
+
+
+def test_with_a_commit_point_a_file_is_stored_and_deleted_in_both_places(mirrored, source):
+    store_upload(mirrored, USE, source)
+    for place in (mirrored.local, mirrored.bucket):
+        assert (place.usage_records(), b"".join(place.read(SHA))) == ([USE], FILE)
+
+    mirrored.delete(USE)
+    for place in (mirrored.local, mirrored.bucket):
+        assert (place.usage_records(), place.size(SHA)) == ([], None)
+
+
+@pytest.mark.parametrize("only_in", ["local", "bucket"])
+def test_a_file_that_only_one_place_has_is_copied_to_the_other(mirrored, source, only_in):
+    store_upload(getattr(mirrored, only_in), USE, source)
+    assert mirrored.unsettled() == [USE]
+
+    mirrored.move(USE)
+    assert mirrored.unsettled() == []
+    assert {b"".join(place.read(SHA)) for place in (mirrored.local, mirrored.bucket)} == {FILE}

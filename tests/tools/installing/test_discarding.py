@@ -173,7 +173,7 @@ def commit_point(founded, bucket, bucket_url, monkeypatch):
 def test_a_discarded_log_frees_even_a_closed_commit_point_for_the_next_one(founded, commit_point):
     commit_point.mark_closed()
     assert founded.discard("--yes").exit_code == 0
-    assert list(commit_point.bucket.names()) == []
+    assert list(commit_point.store.names()) == []
     founded.found(REAL)
 
 

@@ -199,7 +199,7 @@ def test_a_backup_is_continued_from_the_commit_point_and_supplies_evidence_that_
     lost, commit_point, tmp_path, redis_url
 ):
     for sha256 in HASHES:
-        commit_point.bucket.delete(f"evidence/files/{sha256[:2]}/{sha256}")
+        commit_point.store.delete(f"evidence/files/{sha256[:2]}/{sha256}")
     options = ("--keys", str(lost.keys), "--no-verify", "--json")
     result = succeeded(restored(lost.backup, tmp_path, redis_url, *options))
     assert log_in_redis(redis_url) == [entry.raw for entry in lost.entries]
@@ -244,7 +244,7 @@ def test_a_backup_is_not_restored_without_its_commit_point_by_mistake(
 
 
 def remove_a_batch(commit_point, batches):
-    commit_point.bucket.delete(f"log/{batches[2].first:012}")
+    commit_point.store.delete(f"log/{batches[2].first:012}")
     return "is missing"
 
 
@@ -284,7 +284,7 @@ def test_witnesses_notice_a_commit_point_that_lost_its_end_and_an_accepted_loss_
         with redis.Redis.from_url(redis_url) as client:
             client.flushdb()
         *_, last = commit_point.batches()
-        commit_point.bucket.delete(f"log/{last.first:012}")
+        commit_point.store.delete(f"log/{last.first:012}")
         refused = run("restore", places[1], redis_url, *options)
         assert f"positions lost: {last.first}" in refused.output
         accepting = (*options, "--accept-loss", "--reason", REASON)
@@ -316,6 +316,6 @@ def test_a_disabled_commit_point_is_used_again_only_if_a_loss_is_accepted(
 def test_disabling_fetches_the_evidence_from_a_folder_without_an_identity(
     lost, commit_point, tmp_path, redis_url
 ):
-    commit_point.bucket.delete("log.json")
+    commit_point.store.delete("log.json")
     disabled = succeeded(run("disable", tmp_path, redis_url, "--home", lost.house.home))
     assert disabled["evidence"] == len(FILES)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from typing import Any, Final
 
-from services.common.installation.reaching import start_thread
+from thidua_server.service.daemon_threads import start_thread
 
 CLEAN_UP_SECONDS: Final = 5.0
 

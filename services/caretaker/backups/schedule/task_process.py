@@ -20,11 +20,11 @@ from typing import Final
 
 import structlog
 
-from services.common.installation.reaching import start_thread
 from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.temporary import temporary_folder
+from thidua_server.service.daemon_threads import start_thread
 lazy from services.caretaker.backups.schedule.backup_folder import BackupFolder
 
 log = structlog.get_logger(__name__)

@@ -65,10 +65,10 @@ class Claim:
 
 def read_committed_claims(commit_point: CommitPoint | None) -> list[Claim]:
     """Return the list in the commit point, which is the only one that all hosts and a restore without a backup can see."""
-    content = None if commit_point is None else commit_point.bucket.read(LOG_KEYS)
+    content = None if commit_point is None else commit_point.store.read(LOG_KEYS)
     if commit_point is None or content is None:
         return []
-    return [Claim(str(commit_point.bucket.address), parse_log_keys(content))]
+    return [Claim(str(commit_point.store.address), parse_log_keys(content))]
 
 
 def choose_log_keys(

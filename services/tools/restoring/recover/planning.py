@@ -132,7 +132,7 @@ def make_plan(request: Request, scratch: Path) -> Plan:
         findings=request.findings,
         choice=choice,
         passed_over=_find_passed_over(request, choice, scratch),
-        commit_point=None if commit_point is None else str(commit_point.bucket.address),
+        commit_point=None if commit_point is None else str(commit_point.store.address),
         witnesses=tuple(sorted(trust.policy.witnesses)),
         settings=_choose_settings(request, choice),
         usual_settings=SiteSettings.read(_EXAMPLE_SETTINGS).values if request.is_compose else {},

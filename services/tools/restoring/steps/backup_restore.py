@@ -231,7 +231,7 @@ def run_restore(
             result = asyncio.run(plan.run())
     document = {
         "folder": backup and str(backup),
-        "commit_point": commit_point and str(commit_point.bucket.address),
+        "commit_point": commit_point and str(commit_point.store.address),
         "origin": trust.policy.log.name,
         "key_fingerprint": trust.fingerprint,
         "former_key": trust.is_former,

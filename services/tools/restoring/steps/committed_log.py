@@ -26,7 +26,7 @@ class CommitPointBehindError(StopError):
 
     def __init__(self, commit_point: CommitPoint, last: int) -> None:
         super().__init__(
-            f"{commit_point.bucket.address}: "
+            f"{commit_point.store.address}: "
             + both(
                 f"điểm chốt thiếu các mục từ vị trí {last + 1}",
                 f"the commit point lacks the entries from position {last + 1}",
@@ -51,7 +51,7 @@ def configured_commit_point(origin: str) -> Iterator[CommitPoint | None]:
     if commit_point is None:
         yield None
         return
-    with closing(commit_point.bucket):
+    with closing(commit_point.store):
         yield commit_point
 
 
@@ -76,7 +76,7 @@ def read_committed_entries(
             for position, raw in enumerate(batch.entries, batch.first):
                 if next(remaining, (position, raw)) != (position, raw):
                     raise ArchiveFaultError(
-                        f"{commit_point.bucket.address}: position {position}",
+                        f"{commit_point.store.address}: position {position}",
                         english("the entry in the archive", vi_alone="mục như trong kho lưu"),
                         both("mục khác", "another entry"),
                     )

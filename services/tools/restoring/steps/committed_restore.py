@@ -18,9 +18,9 @@ from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.notes import NoteSigner, unsigned
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, kept_path
 from thidua.tlog.writing import TileWriter
+from thidua_server.service.object_store import StoreAddress
 lazy from services.caretaker.backups.redis_state import RedisSnapshot
 lazy from services.caretaker.backups.verified_log import LogToRestore
-lazy from thidua_server.service.bucket import BucketAddress
 lazy from thidua_server.service.commit_point import CommitPoint
 
 _ENTRIES_PER_WRITE: Final = 4 * WIDTH
@@ -84,7 +84,7 @@ def without_logged_events(
 
 
 def complete_evidence(
-    address: BucketAddress, restoration: LogToRestore, backup: Path | None
+    address: StoreAddress, restoration: LogToRestore, backup: Path | None
 ) -> tuple[int, tuple[str, ...]]:
     """
     Upload from the *backup* the files that the log lists but the bucket lacks. Deleted files stay deleted.

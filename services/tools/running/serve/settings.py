@@ -12,7 +12,8 @@ from services.reporting.engine.database import sqlite_url
 from services.tools.running.serve.data_folder import DataFolder, FolderError
 from thidua.file_presence import exists
 from thidua.language import both
-from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.object_store import StoreAddress
+from thidua_server.service.settings import parse_commit_point
 
 DEFAULTS: Final = {"THIDUA_REDIS_ENTRIES": "100000"}
 OPTIONAL_SECRETS: Final = {
@@ -86,12 +87,13 @@ def repair_environment(folder: DataFolder) -> dict[str, str]:
     }
 
 
-def commit_point_address(folder: DataFolder) -> BucketAddress | None:
+def commit_point_address(folder: DataFolder) -> StoreAddress | None:
     """Return the address of the commit point that the services of the data *folder* would use, if any."""
     setting, environment = "THIDUA_COMMIT_POINT_URL", os.environ | service_environment(folder)
     file = environment.get(f"{setting}_FILE")
     url = Path(file).read_text(encoding="utf-8") if file else environment.get(setting, "")
-    return BucketAddress.parse(url, setting) if url.strip() else None
+    path = environment.get("THIDUA_COMMIT_POINT_FOLDER")
+    return parse_commit_point(url.strip(), Path(path) if path else None)
 
 
 def has_notifications(environment: Mapping[str, str]) -> bool:

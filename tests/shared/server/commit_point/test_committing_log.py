@@ -143,7 +143,7 @@ def hashes(*events):
 
 
 async def test_while_the_bucket_is_away_an_event_stays_pending_with_its_arrival_time(site):
-    site.store.bucket.is_away = True
+    site.store.store.is_away = True
     rx_ms = await site.admit(site.desk.signs("LCA"))
     with pytest.raises(GateClosedError, match="commit point"):
         await site.judge()
@@ -151,7 +151,7 @@ async def test_while_the_bucket_is_away_an_event_stays_pending_with_its_arrival_
     assert (await site.log.tail(), await site.log.pending("pledges")) == (site.desk.founded, 1)
     assert not await site.log.client.exists(NAMES.receipts("LCA"))
 
-    site.store.bucket.is_away = False
+    site.store.store.is_away = False
     await site.judge()
     assert (await site.log.read(site.desk.founded, 1))[0].rx_ms == rx_ms
     assert await site.in_redis(0) == site.committed()
@@ -160,7 +160,7 @@ async def test_while_the_bucket_is_away_an_event_stays_pending_with_its_arrival_
 
 async def test_a_lost_reply_of_the_bucket_doubles_nothing(site):
     events = [site.desk.signs("LCA"), site.desk.signs("LCH")]
-    site.store.bucket.loses_reply = True
+    site.store.store.loses_reply = True
     await site.admit(events[0])
     with pytest.raises(GateClosedError):
         await site.judge()
@@ -207,7 +207,7 @@ async def test_the_erasable_bytes_of_an_invalid_event_stay_out_of_the_bucket(sit
     await site.judge()
 
     assert await site.log.client.hvals(NAMES.said) == [jws.encode()]
-    assert jws.split(".")[1].encode() not in b"".join(site.store.bucket.objects.values())
+    assert jws.split(".")[1].encode() not in b"".join(site.store.store.objects.values())
 
 
 async def test_inbox_ids_that_the_lost_primary_used_hide_no_new_event(site):
@@ -255,7 +255,7 @@ async def test_an_event_that_is_decided_again_after_a_lost_reply_does_not_turn_t
         for jws, delay in ((second, 10), (first, 20))
     ]
     await site.log.admit(items, sandbox=True)
-    site.store.bucket.loses_reply = True
+    site.store.store.loses_reply = True
     with pytest.raises(GateClosedError):
         await site.judge()
     await site.judge()
@@ -355,7 +355,7 @@ async def test_another_bucket_is_refused_until_the_mark_is_removed_and_then_gets
 
     with pytest.raises(CommitPointError, match="another bucket"):
         await site.start_judge()
-    assert not site.store.bucket.objects
+    assert not site.store.store.objects
 
     await site.log.client.hdel(NAMES.offsets, "committed")
     await site.start_judge()
@@ -385,7 +385,7 @@ async def test_an_entry_written_past_the_commit_point_is_not_adopted(site):
 async def test_batches_that_the_bucket_lost_at_its_end_are_uploaded_again(site):
     await site.admit(site.desk.signs("LCA"))
     await site.judge()
-    site.store.bucket.delete(max(site.store.bucket.names("log/", after="")))
+    site.store.store.delete(max(site.store.store.names("log/", after="")))
     await site.start_judge()
 
     assert site.committed() == await site.in_redis(0)
@@ -395,7 +395,7 @@ async def test_a_judge_stops_if_neither_redis_nor_the_bucket_has_what_it_has_rea
     await site.replicate()
     await site.admit(site.desk.signs("LCA"))
     await site.judge()
-    site.store.bucket.delete(max(site.store.bucket.names("log/", after="")))
+    site.store.store.delete(max(site.store.store.names("log/", after="")))
     await site.switch_to(1)
     await site.admit(site.desk.signs("LCH"))
     await site.keep_up()
@@ -438,10 +438,10 @@ async def test_two_primaries_and_lost_replies_leave_one_authentic_history(site, 
         elif act < 0.65:
             await site.replicate(chance.randrange(2))
         else:
-            site.store.bucket.loses_reply = act > 0.93
+            site.store.store.loses_reply = act > 0.93
             with suppress(GateClosedError):
                 await judge.judge()
-            site.store.bucket.loses_reply = False
+            site.store.store.loses_reply = False
         await site.open_gate()
         await other.open_gate()
         seen += [await site.in_redis(0), await site.in_redis(1)]
@@ -458,3 +458,27 @@ async def test_two_primaries_and_lost_replies_leave_one_authentic_history(site, 
     assert all(entries == committed[: len(entries)] for entries in seen)
     published = set(hashes(*events))
     assert sorted(h for h in site.committed_hashes() if h in published) == sorted(published)
+
+
+async def test_the_other_processes_learn_that_the_commit_point_fails_and_answers_again(site):
+    other = RedisLog(site.servers[0], NAMES)
+    site.store.store.is_away = True
+    with pytest.raises(BucketUnavailableError):
+        await site.log.synchronise()
+    assert (await other.is_commit_failing(), await other.was_compared()) == (True, True)
+
+    site.store.store.is_away = False
+    await site.log.synchronise()
+    assert not await other.is_commit_failing()
+
+
+async def test_a_copy_of_redis_counts_as_compared_only_once_it_has_reached_the_commit_point(site):
+    await site.replicate()
+    site.store.store.is_away = True
+    with pytest.raises(BucketUnavailableError):
+        await site.start_judge(server=1)
+    assert not await site.log.was_compared()
+
+    site.store.store.is_away = False
+    await site.log.synchronise()
+    assert await site.log.was_compared()
