@@ -38,17 +38,18 @@ lazy from services.common.installation.reaching import FolderSilentError, reach
 lazy from services.common.installation.recovery_mark import RecoveryMark
 lazy from services.common.installation.redis_connection import RedisUnavailableError
 lazy from services.common.installation.store_address import postgres_address, redis_address
-lazy from services.tools.installing.provisioning.failover_settings import check_failover_settings
-lazy from services.tools.installing.provisioning.replication import Hosts
-lazy from services.tools.installing.provisioning.secrets_folder import (
+lazy from services.tools.installation.provisioning.failover_settings import check_failover_settings
+lazy from services.tools.installation.provisioning.replication import Hosts
+lazy from services.tools.installation.provisioning.secrets_folder import (
     SecretsFolder,
     check_log_name,
     prepare_application_folder,
 )
+lazy from services.tools.installation.repairing import repair_or_stop
+lazy from services.tools.installation.stores import Stores
 lazy from services.tools.restoring.repair.diagnosis import describe_loss
 lazy from services.tools.restoring.repair.lost_entries import check_log_length
-lazy from services.tools.restoring.repair.start import check_files, repair_or_stop
-lazy from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.restoring.repair.start import check_files
 lazy from services.tools.restoring.steps.unfinished_restore import (
     check_finished,  # not needed to run a service
 )

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import structlog
 
-from services.tools.installing.servers.installer import InstallError, ensure_server
+from services.tools.installation.servers.installer import InstallError, ensure_server
 from tests.support.library_caches import install_caches
 from tests.support.paths import SEED, THREE
 from tests.support.seeds import configure_hypothesis

@@ -16,7 +16,7 @@ from services.archive.self_check import SelfCheckError, is_verification_due, ver
 from services.archive.store import Archive, SealedLog
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
-from services.tools.installing.new_log import plan_new_log
+from services.tools.installation.new_log import plan_new_log
 from thidua.audit.authentic import Authenticity
 from thidua.clock import format_instant, parse_instant, to_ms
 from thidua.deciding.genesis import first_entries

@@ -6,7 +6,7 @@ import pytest
 from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
-from services.tools.installing.provisioning.secrets_folder import WITNESSES
+from services.tools.installation.provisioning.secrets_folder import WITNESSES
 from thidua.errors import SettingsError
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from services.tools.demo.rehearsal import PureDoor
-from services.tools.installing.new_log import plan_new_log
+from services.tools.installation.new_log import plan_new_log
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from thidua.client.door_client import Publisher, Reply

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
 
-from services.tools.installing.new_log import plan_new_log
+from services.tools.installation.new_log import plan_new_log
 from thidua.client.door_client import Publisher
 from thidua.contracts.units import LogRestored
 from thidua.deciding.genesis import Founding, first_entries

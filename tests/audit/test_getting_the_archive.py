@@ -13,7 +13,7 @@ from typer.testing import CliRunner
 
 from services.archive.snapshot import ArchiveSnapshot
 from services.archive.store import Archive
-from services.tools.installing.new_log import write_genesis_record
+from services.tools.installation.new_log import write_genesis_record
 from services.tools.running import log_app
 from tests.audit.served_archive import site
 from tests.audit.zipped import repacked_zip, served_zip

@@ -14,8 +14,8 @@ from services.archive.store import PUBLIC, ForeignArchiveError, SealedLog
 from services.caretaker.backups.destination import log_identifier
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.backing_up.backup_trust import trust_backup
-from services.tools.keys.files import checkpoint_key_file
-from services.tools.keys.files.log_key_trust import OutdatedKeysError
+from services.tools.installation.key_files import checkpoint_key_file
+from services.tools.installation.key_files.log_key_trust import OutdatedKeysError
 from tests.audit.served_archive import site
 from tests.audit.signed_log import ORIGIN
 from tests.audit.stopped_host import Host, new_host

@@ -20,7 +20,7 @@ from services.reporting.queries.spreadsheets import csv_cell
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.minutes import format_minutes, generate_minutes
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
 from tests.audit.commands import APP, RUN, run
 from tests.audit.copies import Copy
 from thidua.audit.verified_archive import hold

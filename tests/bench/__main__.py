@@ -8,7 +8,7 @@ from pathlib import Path
 from statistics import quantiles
 from typing import Final
 
-from services.tools.running.runtime import processes
+from services.tools.installation.runtime import processes
 from tests.bench.answering import answered
 from tests.bench.archives import archives_written
 from tests.bench.auditing import audited

@@ -11,7 +11,7 @@ from typing import Final
 import psutil
 
 from services.portal.features.workspace.routes import TABS
-from services.tools.running.runtime.processes import ALL, System
+from services.tools.installation.runtime.processes import ALL, System
 from tests.bench.long_logs import LongLog, long_logs
 from tests.bench.measures import cpu_seconds
 from tests.bench.years import DESK, first_byte

@@ -22,7 +22,7 @@ import psutil
 
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import SealedLog
-from services.tools.running.runtime.processes import DECIDING, System
+from services.tools.installation.runtime.processes import DECIDING, System
 from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, PreparedLog
 from tests.bench.door import by_publisher, publish, requests
 from tests.bench.load import OCTOBER, ORIGIN, Signed

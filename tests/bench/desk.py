@@ -24,7 +24,7 @@ import psutil
 
 from services.portal.core.desk.request_context import ROOT
 from services.tools.demo.player import KEY_REGISTERED
-from services.tools.running.runtime.processes import APART
+from services.tools.installation.runtime.processes import APART
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import Bench, bench, cpu_seconds
 from tests.support.clock import unix_time

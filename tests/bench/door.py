@@ -37,7 +37,7 @@ from thidua.signing.base64url import decode_base64url
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.stream_reader import new_client
-lazy from services.tools.running.runtime.processes import System
+lazy from services.tools.installation.runtime.processes import System
 lazy from tests.bench.figures import Report
 
 NAMES: Final = {Algorithm.ES256: "ES256", Algorithm.EDDSA: "Ed25519"}

@@ -18,7 +18,7 @@ from typing import Any, Final
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.tools.demo.format import Scenario, read_scenario
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
 from services.units.domain import JUDGE as UNITS
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms

@@ -12,7 +12,7 @@ from typing import Final
 
 import redis
 
-from services.tools.running.runtime.processes import System
+from services.tools.installation.runtime.processes import System
 from tests.bench.door import post, publish, requests
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import Bench, bench, settled

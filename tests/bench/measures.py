@@ -18,7 +18,7 @@ lazy import httpx
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.live import Projector
 from services.reporting.projector.rebuild import BATCH_SIZE
-from services.tools.running.runtime.processes import ALL, System
+from services.tools.installation.runtime.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer
 from thidua.log import Names

@@ -20,8 +20,8 @@ from services.caretaker.backups.rotation import KEPT_EXTRAS
 from services.caretaker.backups.schedule.backup_settings import BUCKET_URL
 from services.caretaker.backups.schedule.extra_rules import last_duration
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
-from services.tools.installing.new_log import write_genesis_record
-from services.tools.running.serve.data_folder import DataFolder
+from services.tools.installation.new_log import write_genesis_record
+from services.tools.installation.served.data_folder import DataFolder
 from tests.bench.caretakers import Installation, run_as_operator, serving_with_backup
 from tests.bench.province import AUTHORITY, UNITS, play_province, province_scenario, unit_code
 from tests.bench.serving import let_run, site_url, tree_cpu_seconds

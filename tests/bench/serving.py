@@ -25,7 +25,7 @@ from pathlib import Path
 try:
     from services.tools.demo.format import read_scenario
     from services.tools.demo.sandbox import sandbox
-    from services.tools.installing.new_log import recreate_genesis_record
+    from services.tools.installation.new_log import recreate_genesis_record
 except ModuleNotFoundError:  # Their places up to release 0.13.0.
     from services.tools.scenarios.format import read_scenario
     from services.tools.scenarios.sandbox import sandbox

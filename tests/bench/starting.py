@@ -14,7 +14,7 @@ import psutil
 
 from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import sandbox
-from services.tools.running.runtime.processes import ALL
+from services.tools.installation.runtime.processes import ALL
 from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
 from tests.bench.measures import cpu_seconds
 from tests.support.paths import SEED

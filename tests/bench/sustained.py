@@ -18,7 +18,7 @@ from typing import Final
 import psutil
 import redis
 
-from services.tools.running.runtime.processes import ALL
+from services.tools.installation.runtime.processes import ALL
 from tests.bench.door import MOST_YEARS, post, requests
 from tests.bench.measures import Bench, bench, cpu_seconds
 from thidua.signing import parse_jws

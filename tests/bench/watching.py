@@ -12,7 +12,7 @@ from statistics import median
 
 import psutil
 
-from services.tools.running.runtime.proxy import serve_proxy
+from services.tools.installation.runtime.proxy import serve_proxy
 from tests.bench.baseline import LAST_RELEASE, Baseline
 from tests.bench.commit_point import (
     PROCESSES,

@@ -24,7 +24,7 @@ from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import Archive, SealedLog
 from services.common.installation.home_folder import CHECKPOINT_KEY
-from services.tools.running.runtime.processes import ALL, System
+from services.tools.installation.runtime.processes import ALL, System
 from tests.bench.archives import blocks
 from tests.bench.auditing import PROCESSES, timed
 from tests.bench.door import MOST_YEARS, post, requests

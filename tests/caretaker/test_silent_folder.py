@@ -16,8 +16,8 @@ from services.caretaker.health.damage import DamagedDataError
 from services.common.installation import reaching
 from services.common.installation.reaching import FolderSilentError, reach
 from services.common.installation.suggestions import DIRECT
+from services.tools.installation.stores import Stores
 from services.tools.restoring.repair.start import check_files
-from services.tools.restoring.repair.stores import Stores
 from tests.caretaker.simulated_machine import SimulatedMachine
 from tests.support.waiting import wait_until
 

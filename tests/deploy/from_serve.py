@@ -41,7 +41,7 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
     with steps.step("the image refuses to download a server"):
         python = ("run", "--rm", "--no-deps", "--no-TTY", "--entrypoint", "python", "operator")
         try:
-            stack.compose(*python, "-m", "services.tools.installing.servers")
+            stack.compose(*python, "-m", "services.tools.installation.servers")
         except StackError as error:
             require("downloads are disabled" in str(error), error)
         else:

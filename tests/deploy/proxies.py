@@ -14,7 +14,7 @@ from pathlib import Path
 from threading import Event, Thread
 from typing import Final
 
-from services.tools.running.runtime.proxy import serve_proxy
+from services.tools.installation.runtime.proxy import serve_proxy
 from tests.deploy.stack import DEPLOY
 from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port

@@ -22,13 +22,13 @@ from services.common.installation.redis_connection import (
 )
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
-from services.tools.installing.provisioning.redis_users import (
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.provisioning.redis_users import (
     PUBLISHER,
     parse_acl_publishers,
     publisher_acl_rule,
 )
-from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.installation.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from services.tools.keys.redis_access import app
 from services.tools.keys.redis_grants import AccessNotGrantedError, AclNotSavedError
 from tests.deploy.rights import known_rights

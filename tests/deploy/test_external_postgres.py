@@ -14,7 +14,7 @@ from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projector.live import Projector
 from services.reporting.settings import ArchiveReaderSettings
 from services.tools.demo.shipped import SEED
-from services.tools.installing.provisioning.postgres_roles import create_roles_sql
+from services.tools.installation.provisioning.postgres_roles import create_roles_sql
 from tests.support.played import played
 from tests.support.servers import own_postgres
 from thidua_server.service.store_faults import StoreRefusedError

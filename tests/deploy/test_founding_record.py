@@ -12,7 +12,7 @@ from services.common.installation.founding_record import (
     has_example_domain,
 )
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD, load_or_create_key
-from services.tools.installing.provisioning.secrets_folder import (
+from services.tools.installation.provisioning.secrets_folder import (
     LogNameMismatchError,
     PlaceholderLogNameError,
     check_log_name,

@@ -10,13 +10,13 @@ from typer.testing import CliRunner
 lazy from click.testing import Result
 
 from services.__main__ import app
-from services.tools.installing.new_log import write_genesis_record
-from services.tools.installing.provisioning.replication import (
+from services.tools.installation.new_log import write_genesis_record
+from services.tools.installation.provisioning.replication import (
     Hosts,
     derive_passwords,
     render_server_files,
 )
-from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, REPLICATION_MOUNT
+from services.tools.installation.provisioning.secrets_folder import ACCESS_LIST, REPLICATION_MOUNT
 from tests.deploy.stack import DEPLOY
 
 ADDRESSES = FIRST, SECOND, THIRD = ("10.0.0.1", "10.0.0.12", "10.0.0.3")

@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from services.common.routing import PROXY, ROUTES, nginx_map, process_for_path
-from services.tools.running.runtime.proxy import PortTakenError, serve_proxy
+from services.tools.installation.runtime.proxy import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
 from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port

@@ -16,13 +16,13 @@ from services.common.access.mode import read_mode, store_mode
 from services.common.installation.private_files import password_digest
 from services.common.installation.retired_secrets import RetiredSecrets, hash_passwords
 from services.door.drafts import DraftStore, HandedOver
-from services.tools.installing.provisioning.redis_users import (
+from services.tools.installation.provisioning.redis_users import (
     ROLES,
     publisher_acl_rule,
     redis_write_permissions,
     subscriber_grants,
 )
-from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.installation.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from tests.deploy.rights import known_rights
 from tests.support.servers import own_redis
 from thidua.log import Names

@@ -20,7 +20,7 @@ from services.common.installation.store_address import (
     postgres_address,
     redis_address,
 )
-from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.installation.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from tests.deploy.rights import known_rights
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from tests.support.servers import own_redis

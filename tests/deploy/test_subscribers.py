@@ -19,7 +19,7 @@ from typer.testing import CliRunner
 from services.archive.event_streams import StreamPublisher
 from services.portal.core.log_watcher import LogWatcher
 from services.portal.features.feed.feed import add_feed
-from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.installation.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from services.tools.keys import redis_access
 from services.tools.keys.redis_grants import UnknownSubscriberError
 from tests.archive.growing_log import adjustment, growing_log

@@ -18,7 +18,7 @@ from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
 from services.pledges.app import create_app as pledges_app
 from services.tools.demo.format import Line, read_scenario
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
 from services.units.app import create_app as units_app
 from tests.support.servers import own_redis
 from tests.support.waiting import PATIENCE

@@ -12,7 +12,7 @@ from services.ballots.domain import JUDGE as BALLOTS
 from services.door.door import Door
 from services.door.redis_streams import PublisherStreams
 from services.pledges.domain import JUDGE as PLEDGES
-from services.tools.installing.new_log import write_genesis_entries
+from services.tools.installation.new_log import write_genesis_entries
 from services.units.domain import JUDGE as UNITS
 from thidua.audit.authentic import Authenticity
 from thidua.audit.checks import Verdict

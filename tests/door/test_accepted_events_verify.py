@@ -15,7 +15,7 @@ from typing import Final
 import pytest
 
 from services.tools.demo import format as scenarios
-from services.tools.installing.new_log import plan_new_log
+from services.tools.installation.new_log import plan_new_log
 from tests.door.stepped import JUDGES, SteppedLog, stepped_log
 from tests.door.unusual_events import AUTHORITY, OTHER_AUTHORITY, Message, Mischief
 from tests.support.seeds import seeds

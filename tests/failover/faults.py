@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from redis import ResponseError
 
-from services.tools.installing.provisioning.replication import PRIMARY_NAME
+from services.tools.installation.provisioning.replication import PRIMARY_NAME
 from tests.failover.checker import logged_event
 from tests.failover.installation import FailedError, Installation
 from tests.failover.network import OUTSIDE

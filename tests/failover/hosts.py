@@ -18,13 +18,13 @@ from redis.retry import Retry
 
 from services.__main__ import PORTS
 from services.archive.store import SealedLog
-from services.tools.installing.provisioning.replication import (
+from services.tools.installation.provisioning.replication import (
     REDIS_PORT,
     SENTINEL_PORT,
     SENTINEL_USER,
 )
-from services.tools.installing.provisioning.secrets_folder import FOUNDING, REPLICATION_MOUNT
-from services.tools.running.runtime.forking import FORK_SERVER, ForkedProcess
+from services.tools.installation.provisioning.secrets_folder import FOUNDING, REPLICATION_MOUNT
+from services.tools.installation.runtime.forking import FORK_SERVER, ForkedProcess
 from thidua.log import Names
 lazy from tests.failover.network import Node
 

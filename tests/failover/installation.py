@@ -18,14 +18,14 @@ from redis import RedisError
 
 from services.common.installation.private_files import new_password, password_digest
 from services.common.installation.store_address import redis_address
-from services.tools.installing.new_log import (
+from services.tools.installation.new_log import (
     plan_new_log,
     write_genesis_entries,
     write_genesis_record,
 )
-from services.tools.installing.provisioning.redis_users import render_redis_acl
-from services.tools.installing.provisioning.replication import PRIMARY_NAME, REDIS_PORT, Hosts
-from services.tools.installing.provisioning.secrets_folder import (
+from services.tools.installation.provisioning.redis_users import render_redis_acl
+from services.tools.installation.provisioning.replication import PRIMARY_NAME, REDIS_PORT, Hosts
+from services.tools.installation.provisioning.secrets_folder import (
     ACCESS_LIST,
     FOUNDING,
     SecretsFolder,

@@ -14,8 +14,8 @@ from typing import Any, NamedTuple, override
 from redis import RedisError
 
 from services.tools.demo.format import read_scenario
-from services.tools.installing.provisioning.redis_users import PUBLISHER
-from services.tools.installing.provisioning.replication import REDIS_PORT
+from services.tools.installation.provisioning.redis_users import PUBLISHER
+from services.tools.installation.provisioning.replication import REDIS_PORT
 from tests.failover.checker import Acknowledgement
 from tests.failover.installation import (
     AUTHORITY,

@@ -18,7 +18,7 @@ from typing import Final
 import httpx
 import redis
 
-from services.tools.running.runtime.processes import ALL, System
+from services.tools.installation.runtime.processes import ALL, System
 from tests.faults.running import (
     Result,
     Run,

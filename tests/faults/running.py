@@ -26,7 +26,7 @@ from thidua.refusals import Code
 from thidua.signing import parse_jws
 from thidua_server.service.embedded_redis import NotStartedError
 lazy from services.tools.demo.sandbox import Sandbox
-lazy from services.tools.running.runtime.processes import System
+lazy from services.tools.installation.runtime.processes import System
 
 ALARMS: Final = ("error", "critical")
 OK: Final = 200

@@ -12,8 +12,8 @@ from typing import Any, Final, override
 
 from services.tools.demo.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
-from services.tools.installing.new_log import write_genesis_entries
-from services.tools.running.runtime.processes import ALL, System
+from services.tools.installation.new_log import write_genesis_entries
+from services.tools.installation.runtime.processes import ALL, System
 from tests.faults.comparing import Year, read_models
 from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher, Reply

@@ -16,8 +16,8 @@ from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
 from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import sandbox
-from services.tools.installing.provisioning.redis_users import render_redis_acl
-from services.tools.running.runtime.processes import NOTIFICATIONS
+from services.tools.installation.provisioning.redis_users import render_redis_acl
+from services.tools.installation.runtime.processes import NOTIFICATIONS
 from tests.deploy.rights import known_rights
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, webhook_receiver
 from tests.reporting.year import UNITS

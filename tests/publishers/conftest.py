@@ -5,7 +5,7 @@ import redis
 from cryptography.hazmat.primitives import serialization
 
 from services.common.installation.private_files import password_digest
-from services.tools.installing.provisioning.redis_users import PUBLISHER, publisher_acl_rule
+from services.tools.installation.provisioning.redis_users import PUBLISHER, publisher_acl_rule
 from tests.publishers.samples import SAMPLES, Running
 from tests.system.one_unit import ORIGIN, one_unit
 from thidua.signing import Algorithm, SigningKey

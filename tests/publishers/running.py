@@ -6,8 +6,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Final
 
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
-from services.tools.running.runtime.processes import System
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.runtime.processes import System
 from tests.faults.running import becomes_ready
 from tests.support.clock import real_now
 from thidua.clock import to_ms

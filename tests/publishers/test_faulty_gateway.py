@@ -21,7 +21,7 @@ import pytest
 from services.archive.store import PUBLIC
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD
-from services.tools.running.runtime.proxy import serve_proxy
+from services.tools.installation.runtime.proxy import serve_proxy
 from tests.door.evidence.files import PDF
 from tests.publishers.gateway import (
     FAULTS,

@@ -14,7 +14,7 @@ import pytest
 from starlette.responses import PlainTextResponse, RedirectResponse
 
 import thidua
-from services.tools.running.runtime.proxy import serve_proxy
+from services.tools.installation.runtime.proxy import serve_proxy
 from tests.publishers.whole_site import CYCLE, WholeSite, members_only_site
 from tests.support.waiting import wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN

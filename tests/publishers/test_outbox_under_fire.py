@@ -21,7 +21,7 @@ from tests.publishers.running import running_log
 from tests.publishers.sender import AUTHORITY, code
 from thidua.client.outbox import NotInOutboxError, Outbox, State
 from thidua.deciding.log_index import recorded_event
-lazy from services.tools.running.runtime.processes import System
+lazy from services.tools.installation.runtime.processes import System
 lazy from thidua.log import Entry
 
 pytestmark = pytest.mark.system

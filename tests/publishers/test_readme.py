@@ -20,7 +20,7 @@ from tests.support.paths import ROOT, SEED
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.deciding.log_index import recorded_event
 from thidua_server.service.embedded_redis import free_port
-lazy from services.tools.running.runtime.processes import System
+lazy from services.tools.installation.runtime.processes import System
 
 ORIGIN: Final = "so.example.vn/p0"
 AUTHORITY: Final = "BVHTTDL"

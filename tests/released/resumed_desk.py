@@ -1,6 +1,6 @@
 """Continues a recorded log in this process."""
 
-from services.tools.installing.new_log import plan_new_log
+from services.tools.installation.new_log import plan_new_log
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.support.played import ResumedDoor
 from thidua.audit.verified_archive import hold

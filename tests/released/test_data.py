@@ -12,9 +12,9 @@ import pytest
 from typer.testing import CliRunner
 
 from services.common.access.mode import read_mode
+from services.tools.installation.runtime.processes import System
+from services.tools.installation.runtime.proxy import serve_proxy
 from services.tools.running.log_app import app
-from services.tools.running.runtime.processes import System
-from services.tools.running.runtime.proxy import serve_proxy
 from tests.released.breaks import covers
 from tests.released.drafts import request_draft
 from tests.released.links import media_type

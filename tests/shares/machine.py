@@ -13,9 +13,9 @@ import pytest
 import yaml
 
 from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.tools.installing.provisioning.secrets_folder import APPLICATION_UID
-from services.tools.running.serve.data_folder import DataFolder
-from services.tools.running.serve.settings import operator_environment
+from services.tools.installation.provisioning.secrets_folder import APPLICATION_UID
+from services.tools.installation.served.data_folder import DataFolder
+from services.tools.installation.served.settings import operator_environment
 from tests.support.paths import ROOT
 from tests.support.waiting import PATIENCE
 from tests.tools.running.serve import running
@@ -25,7 +25,7 @@ LAYOUTS = ("serve", "compose")
 PROGRAM = running.THIDUA
 PREPARE = """
 import pathlib, sys
-from services.tools.installing.provisioning.secrets_folder import prepare_application_folder
+from services.tools.installation.provisioning.secrets_folder import prepare_application_folder
 try:
     prepare_application_folder(pathlib.Path(sys.argv[1]))
 except OSError as error:

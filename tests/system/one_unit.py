@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
-from services.tools.running.runtime.processes import System
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.runtime.processes import System
 from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import to_ms

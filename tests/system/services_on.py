@@ -4,8 +4,8 @@ import asyncio
 from contextlib import contextmanager
 
 from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
-from services.tools.installing.new_log import write_genesis_entries
-from services.tools.running.runtime.processes import System
+from services.tools.installation.new_log import write_genesis_entries
+from services.tools.installation.runtime.processes import System
 from thidua_server.service.embedded_redis import RedisServer
 
 

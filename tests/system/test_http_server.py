@@ -14,7 +14,7 @@ import redis
 from uvicorn.config import STARTUP_FAILURE
 
 from services.tools.demo.format import read_scenario
-from services.tools.running.runtime.processes import ALL
+from services.tools.installation.runtime.processes import ALL
 from tests.faults.running import OK, readiness
 from tests.faults.tape import initialise_log, system
 from tests.support.paths import THREE

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 import pytest
 
-from services.tools.running.runtime.processes import System
+from services.tools.installation.runtime.processes import System
 from thidua_server.service.embedded_redis import RedisServer
 
 pytestmark = pytest.mark.system

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 lazy import redis
 
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
-from services.tools.running.runtime.processes import System
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.runtime.processes import System
 from tests.support.clock import real_now, this_year
 from tests.support.waiting import judged, wait_until
 from thidua.client.door_client import DoorClient, Publisher, Reply

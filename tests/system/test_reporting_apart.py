@@ -10,8 +10,8 @@ import pytest
 from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
 from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
-from services.tools.installing.new_log import write_genesis_entries
-from services.tools.running.runtime.processes import APART, System
+from services.tools.installation.new_log import write_genesis_entries
+from services.tools.installation.runtime.processes import APART, System
 from tests.support.paths import THREE
 from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import RedisServer

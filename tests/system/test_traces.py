@@ -13,8 +13,8 @@ lazy import httpx
 from services.door.traces import VOTE_TYPES
 from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
-from services.tools.installing.new_log import write_genesis_entries
-from services.tools.running.runtime.processes import APART, System
+from services.tools.installation.new_log import write_genesis_entries
+from services.tools.installation.runtime.processes import APART, System
 from tests.support.paths import THREE
 from tests.system.collector import Collector, Span, a_collector
 from thidua.client.door_client import DoorClient

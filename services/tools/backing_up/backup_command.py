@@ -27,13 +27,13 @@ from services.common.installation.exits import VERIFICATION_ERRORS, exit_on_erro
 from services.common.installation.home_folder import POLICY_FILE, RECORD
 from services.tools.backing_up.backup_trust import trust_backup
 from services.tools.backing_up.encrypted_keys import open_keys_copy, write_keys_copy
-from services.tools.keys.files.key_checks import (
+from services.tools.installation.key_files.key_checks import (
     CheckedKeys,
     check_keys,
     find_genesis_folder,
     format_key_findings,
 )
-from services.tools.keys.files.root_key import warn_if_copy_lacks_root_key
+from services.tools.installation.key_files.root_key import warn_if_copy_lacks_root_key
 from services.tools.options import (
     HOME,
     ArchiveDir,

@@ -12,7 +12,7 @@ from services.caretaker.backups.retention import parse_backup_names
 from services.caretaker.backups.verified_log import NotRestoredError, load_trust_policy
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD
-from services.tools.keys.files.log_key_trust import (
+from services.tools.installation.key_files.log_key_trust import (
     Claim,
     choose_log_keys,
     find_signing_key,

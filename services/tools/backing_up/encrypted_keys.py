@@ -8,7 +8,7 @@ from services.caretaker.backups.atomic_folder import AtomicFolderWriter
 from services.caretaker.backups.create import back_up_keys
 from services.caretaker.backups.manifest import KeysManifest, check_files, read_keys_manifest
 from services.common.installation.scratch import folder_for_keys
-from services.tools.keys.files.encrypted_copy import (
+from services.tools.installation.key_files.encrypted_copy import (
     ENCRYPTED_KEYS,
     choose_passphrase,
     configured_passphrase,

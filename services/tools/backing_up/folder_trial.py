@@ -12,7 +12,7 @@ from services.caretaker.backups.manifest import KeysManifest, check_files
 from services.caretaker.backups.mounts import NFS, SMB, Mount, find_mount
 from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
 from services.common.installation.suggestions import Installation
-from services.tools.installing.provisioning.secrets_folder import APPLICATION_UID
+from services.tools.installation.provisioning.secrets_folder import APPLICATION_UID
 from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
 from thidua.language import both, concat, message_of

@@ -40,7 +40,7 @@ from services.common.installation.suggestions import (
     Suggestion,
     with_commands,
 )
-from services.tools.keys.files.root_key import warn_if_copy_lacks_root_key
+from services.tools.installation.key_files.root_key import warn_if_copy_lacks_root_key
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError
 from thidua.language import both, concat

@@ -43,7 +43,7 @@ from services.tools.backing_up.folder_commands import (
     withdraw_folder,
 )
 from services.tools.backing_up.recorded_copies import CopyRejectedError, record_copy
-from services.tools.keys.files.root_key import warn_if_copy_lacks_root_key
+from services.tools.installation.key_files.root_key import warn_if_copy_lacks_root_key
 from services.tools.options import HOME, Home, PlainKeys, parse_place
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.cli.help import command_help

@@ -44,9 +44,9 @@ lazy from services.tools.demo.results import (
 lazy from services.tools.demo.sample_report import SampleReport
 lazy from services.tools.demo.sandbox import Sandbox, sandbox
 lazy from services.tools.demo.secret_ballots import with_secret_ballots
-lazy from services.tools.installing.provisioning.private_redis import PrivateRedis
-lazy from services.tools.installing.servers.installer import ensure_server
-lazy from services.tools.running.runtime.forking import FORK_SERVER
+lazy from services.tools.installation.provisioning.private_redis import PrivateRedis
+lazy from services.tools.installation.runtime.forking import FORK_SERVER
+lazy from services.tools.installation.servers.installer import ensure_server
 
 
 @command_help(

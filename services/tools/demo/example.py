@@ -21,12 +21,12 @@ from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.progress import Progress
 from services.tools.demo.results import describe_outcome, names_in
 from services.tools.demo.shipped import SEED
+from services.tools.installation.key_files.root_key import publisher_with_root_key
 from services.tools.installing.policy_file import prepare_paper_record
 from services.tools.installing.setup.invitations import (
     PagesUnavailableError,
     publish_registry_event,
 )
-from services.tools.keys.files.root_key import publisher_with_root_key
 from thidua.cli.terminal import preferred_language
 from thidua.cli.verify import EXIT_FAILS
 from thidua.client.door_client import DoorClient, Publisher

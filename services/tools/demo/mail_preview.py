@@ -23,7 +23,7 @@ from services.notifications.news import QUIET_SECONDS, ready_subjects, write_new
 from services.notifications.store import Store
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.live import Projector
-from services.tools.running.runtime.processes import NOTIFICATIONS
+from services.tools.installation.runtime.processes import NOTIFICATIONS
 from thidua.client.feed import FeedEvent, GapFiller
 from thidua.clock import LOCAL, local_day
 from thidua.contracts.units import AuthorityEstablished, UnitRegisteredV2

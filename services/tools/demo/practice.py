@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from services.archive.subscribers import SUBSCRIBER
 from services.common.installation.private_files import new_password, password_digest
-from services.tools.installing.provisioning.redis_users import PUBLISHER
+from services.tools.installation.provisioning.redis_users import PUBLISHER
 from services.tools.keys.redis_grants import AccessNotGrantedError, RedisAccessManager
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import PROJECT_FILE
@@ -18,7 +18,7 @@ from thidua.contracts.units import AccessGranted, CycleOpened, ReportSubmittedV3
 from thidua_server.service.stream_reader import new_client
 lazy from services.tools.demo.format import Scenario
 lazy from services.tools.demo.sandbox import Sandbox
-lazy from services.tools.installing.provisioning.private_redis import PrivateRedis
+lazy from services.tools.installation.provisioning.private_redis import PrivateRedis
 
 EVENT: Final = "report.json"
 SUBSCRIBER_NAME: Final = "demo"

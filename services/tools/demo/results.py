@@ -11,7 +11,7 @@ from services.archive.store import PUBLIC
 from services.common.installation.home_folder import CHECKPOINT_KEY
 from services.notifications.pages import PREVIEW_PATH
 from services.tools.demo.practice import EVENT, create_practice_folder, latest_cycle
-from services.tools.running.runtime.forking import SOURCE_ROOT
+from services.tools.installation.runtime.forking import SOURCE_ROOT
 from thidua.client.identity import read_key
 from thidua.clock import LOCAL
 from thidua.contracts import wire_names

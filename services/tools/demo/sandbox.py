@@ -23,9 +23,9 @@ from services.tools.demo.secret_ballots import (
     SimulatedVotingClients,
     voting_questions_by_topic,
 )
-from services.tools.installing.new_log import plan_new_log, write_genesis_entries
-from services.tools.running.runtime.processes import System
-from services.tools.running.runtime.proxy import serve_proxy
+from services.tools.installation.new_log import plan_new_log, write_genesis_entries
+from services.tools.installation.runtime.processes import System
+from services.tools.installation.runtime.proxy import serve_proxy
 from services.units.domain import JUDGE as UNITS
 from thidua.audit.rejudging import Rejudged, Rejudging
 from thidua.client.client_proof import ClientProof

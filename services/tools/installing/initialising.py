@@ -8,7 +8,7 @@ from pydantic import ValidationError
 
 from services.common.installation.home_folder import RECORD
 from services.common.installation.redis_connection import describe_store_error
-from services.tools.installing.new_log import (
+from services.tools.installation.new_log import (
     check_commit_point_unused,
     existing_log_name,
     genesis_time_ms,

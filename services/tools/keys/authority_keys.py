@@ -8,7 +8,11 @@ from typing import Annotated, Any
 
 import typer
 
-from services.tools.keys.files.root_key import RootKey, find_pages_url, publisher_with_root_key
+from services.tools.installation.key_files.root_key import (
+    RootKey,
+    find_pages_url,
+    publisher_with_root_key,
+)
 from services.tools.refusals import describe_refusal
 from thidua.cli.help import command_help
 from thidua.cli.key_registering import confirm

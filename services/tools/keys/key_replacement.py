@@ -15,18 +15,18 @@ from services.common.installation.door_key_files import public_key_in
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import load_or_create_key
 from services.common.installation.retired_secrets import RetiredSecrets, hash_passwords
-from services.tools.installing.new_log import SIGNING_SERVICES
-from services.tools.keys.files.checkpoint_key_file import (
+from services.tools.installation.key_files.checkpoint_key_file import (
     load_held_keys,
     store_checkpoint_keys,
     store_log_keys,
 )
-from services.tools.keys.files.log_key_trust import (
+from services.tools.installation.key_files.log_key_trust import (
     Claim,
     choose_log_keys,
     find_signing_key,
     read_committed_claims,
 )
+from services.tools.installation.new_log import SIGNING_SERVICES
 from thidua.client.receipts import DOOR
 from thidua.clock import LOCAL, WallClock
 from thidua.deciding.log_index import service_source

@@ -17,7 +17,7 @@ from services.common.installation.private_files import (
     write_private_file,
 )
 from services.common.installation.redis_connection import run_with_redis
-from services.tools.installing.provisioning.redis_users import (
+from services.tools.installation.provisioning.redis_users import (
     PUBLISHER,
 )
 from services.tools.keys.redis_grants import AccessNotGrantedError, RedisAccessManager

@@ -16,7 +16,7 @@ from services.common.installation.private_files import (
 )
 from services.common.installation.redis_connection import open_full_log_reader
 from services.door.recent_events import RecentEventCache
-from services.tools.installing.provisioning.redis_users import (
+from services.tools.installation.provisioning.redis_users import (
     PUBLISHER,
     publisher_acl_rule,
     subscriber_acl_rule,

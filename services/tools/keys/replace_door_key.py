@@ -21,7 +21,11 @@ from services.caretaker.backups.verified_log import verify_for_restore
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.suggestions import Installation, Suggestion
-from services.tools.keys.files.root_key import RootKey, find_pages_url, publisher_with_root_key
+from services.tools.installation.key_files.root_key import (
+    RootKey,
+    find_pages_url,
+    publisher_with_root_key,
+)
 from services.tools.keys.key_events import OWNER, publish_in_order, read_current_keys
 from services.tools.options import HOME, Home, RedisUrl
 from thidua.cli.answers import AsJson, show

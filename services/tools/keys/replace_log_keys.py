@@ -22,7 +22,7 @@ from services.common.installation.suggestions import (
     operator_command,
     with_commands,
 )
-from services.tools.installing.new_log import SIGNING_SERVICES
+from services.tools.installation.new_log import SIGNING_SERVICES
 from services.tools.keys.key_replacement import KeyReplacement, describe_last_replacement
 from services.tools.keys.root_grants import RootGrants
 from services.tools.options import HOME, Fingerprint, Home, parse_fingerprint_option

@@ -12,11 +12,11 @@ from services.caretaker.backups.verified_log import (
     load_trust_policy,
 )
 from services.common.installation.exits import exit_on_error
-from services.tools.keys.files.root_key import RootKey
+from services.tools.installation.key_files.root_key import RootKey
+from services.tools.installation.stores import Stores
 from services.tools.log_access import print_result, run_with_log
 from services.tools.options import HOME, Archive, Home, PolicyFile, RedisUrl
 from services.tools.restoring.repair.lost_entries import delete_read_models_beyond
-from services.tools.restoring.repair.stores import Stores
 from services.tools.restoring.steps.clear_alarm import clear_archive_alarm
 from services.tools.restoring.steps.refilling import restore_archived_log
 from thidua.cli.help import command_help

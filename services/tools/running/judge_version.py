@@ -7,7 +7,11 @@ from typing import Annotated, Any, Final
 
 import typer
 
-from services.tools.keys.files.root_key import RootKey, find_pages_url, publisher_with_root_key
+from services.tools.installation.key_files.root_key import (
+    RootKey,
+    find_pages_url,
+    publisher_with_root_key,
+)
 from services.tools.refusals import describe_refusal
 from thidua.cli.answers import Exit, note
 from thidua.cli.help import command_help

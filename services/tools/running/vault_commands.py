@@ -18,7 +18,11 @@ from services.common.vault import Erasure, Vault
 from services.door.recent_events import RecentEventCache
 from services.door.registry_cache import RegistryCache
 from services.tools.backing_up.vault_command import backup
-from services.tools.keys.files.root_key import ROOT_KEY_FILE, open_root_key, require_root_key
+from services.tools.installation.key_files.root_key import (
+    ROOT_KEY_FILE,
+    open_root_key,
+    require_root_key,
+)
 from services.tools.restoring.vault_command import restore
 from thidua.cli.answers import (
     AsJson,

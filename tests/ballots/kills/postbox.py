@@ -16,7 +16,7 @@ from tests.support.loopback import listening
 from thidua.clock import format_instant
 from thidua.contracts.envelope import read_envelope
 from thidua.signing import parse_jws
-lazy from services.tools.running.runtime.processes import System
+lazy from services.tools.installation.runtime.processes import System
 
 ASKED = ("content-type", "prefer", "accept")
 """The request headers that the proxy forwards."""

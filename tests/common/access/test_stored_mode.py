@@ -8,12 +8,12 @@ from services.caretaker.backups.settings import BackupSettings
 from services.common.access.guard import AccessConfiguration
 from services.common.access.mode import read_mode, store_mode
 from services.common.access.settings import AccessSettings
-from services.tools.installing.provisioning.secrets_folder import SecretsFolder
+from services.tools.installation.provisioning.secrets_folder import SecretsFolder
+from services.tools.installation.served.data_folder import DataFolder
+from services.tools.installation.served.settings import read_settings
 from services.tools.restoring.steps.restored_access import restored_mode
 from services.tools.running.log_app import app as log_commands
 from services.tools.running.serve.access import choose_mode, settle_mode
-from services.tools.running.serve.data_folder import DataFolder
-from services.tools.running.serve.settings import read_settings
 from tests.released.opened import unpacked
 from thidua.errors import SettingsError
 

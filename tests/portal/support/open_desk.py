@@ -25,7 +25,7 @@ from services.reporting.engine.database import open_engine
 from services.tools.demo.format import Line, Scenario, read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
-from services.tools.installing.new_log import plan_new_log
+from services.tools.installation.new_log import plan_new_log
 from tests.portal.support.sitting import open_key
 from tests.shared.server.browser.door import PROBLEM, Answer, Served, body_of, respond
 from tests.support.clock import real_now

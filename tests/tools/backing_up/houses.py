@@ -16,8 +16,8 @@ from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.tools.backing_up.backup_command import backup
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.sandbox import Sandbox
+from services.tools.installation.runtime.processes import System
 from services.tools.restoring.restore_command import restore
-from services.tools.running.runtime.processes import System
 from tests.support.servers import own_redis
 from tests.support.waiting import wait_until
 from thidua.signing import Algorithm, SigningKey

@@ -14,7 +14,7 @@ from typer.testing import CliRunner
 from services.caretaker.backups.schedule.backup_state import COPIES_FILE
 from services.tools.backing_up.encrypted_keys import open_keys_copy
 from services.tools.backing_up.schedule_commands import app
-from services.tools.keys.files.encrypted_copy import ENCRYPTED_KEYS
+from services.tools.installation.key_files.encrypted_copy import ENCRYPTED_KEYS
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow

@@ -37,7 +37,7 @@ from services.caretaker.backups.schedule.backup_tasks import back_up_change, bac
 from services.caretaker.health.backup_marker import FILE, read_marker
 from services.common.installation.exits import VERIFICATION_ERRORS
 from services.tools.backing_up.schedule_commands import app
-from services.tools.installing.provisioning.redis_users import render_redis_acl
+from services.tools.installation.provisioning.redis_users import render_redis_acl
 from tests.support.clock import real_now
 from tests.support.servers import own_redis
 from tests.tools.backing_up.houses import restored

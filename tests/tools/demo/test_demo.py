@@ -12,8 +12,8 @@ from services.tools.demo.format import (
     read_scenario,
     split_scenario_at_day_or_line,
 )
-from services.tools.running.runtime import processes
-from services.tools.running.runtime.processes import System
+from services.tools.installation.runtime import processes
+from services.tools.installation.runtime.processes import System
 from tests.support.paths import SEED
 from thidua_server.service.embedded_redis import NotStartedError, RedisServer
 

@@ -16,7 +16,7 @@ from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.live import Projector
 from services.tools.demo.sandbox import JUDGES, Sandbox
-from services.tools.installing.new_log import SIGNING_SERVICES
+from services.tools.installation.new_log import SIGNING_SERVICES
 from services.tools.restoring.steps.newer_backups import describe_newer_backup
 from tests.support.servers import own_redis
 from tests.support.waiting import judged, wait_until

@@ -13,8 +13,9 @@ import typer
 from services.caretaker.health.entry_points import has_proxy
 from services.common.access.mode import ACCESS, parse_mode, store_mode
 from services.common.installation.home_folder import RECORD
+from services.tools.installation.key_files.root_key import RootKey, publisher_with_root_key
+from services.tools.installation.new_log import check_commit_point_unused, existing_log_name
 from services.tools.installing.initialising import initialise
-from services.tools.installing.new_log import check_commit_point_unused, existing_log_name
 from services.tools.installing.policy_file import prepare_paper_record
 from services.tools.installing.setup.first_entries import initialise_log
 from services.tools.installing.setup.identity import (
@@ -32,7 +33,6 @@ from services.tools.installing.setup.invitations import (
     publish_registry_event,
     setup_link_lines,
 )
-from services.tools.keys.files.root_key import RootKey, publisher_with_root_key
 from services.tools.options import Home
 from thidua.cli.answers import note
 from thidua.cli.help import command_help

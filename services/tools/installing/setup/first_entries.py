@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Mapping
 from pathlib import Path
 
-from services.tools.installing.new_log import (
+from services.tools.installation.new_log import (
     genesis_time_ms,
     plan_new_log,
     write_genesis_entries,

@@ -12,30 +12,31 @@ from services.caretaker.backups.destination import require_folder
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
-from services.tools.keys.files.encrypted_copy import (
+from services.tools.installation.compose import ComposeInstallation
+from services.tools.installation.key_files.encrypted_copy import (
     ENCRYPTED_KEYS,
     PassphraseError,
     choose_passphrase,
     configured_passphrase,
     read_passphrase,
 )
-from services.tools.keys.files.root_key import (
+from services.tools.installation.key_files.root_key import (
     ROOT_KEY_FILE,
     RootKey,
     RootKeyInactiveError,
     open_root_key,
     require_root_key,
 )
+from services.tools.installation.protocol import Installation
+from services.tools.installation.served.children import interrupt_on_signals
+from services.tools.installation.served.data_folder import DataFolder, FolderInUseError
+from services.tools.installation.served.installation import ServedInstallation
 from services.tools.keys.key_replacement import describe_last_replacement
 from services.tools.keys.replace_keys import steps
 from services.tools.keys.replace_keys.progress import Progress, Stage
 from services.tools.keys.replace_keys.signing_keys import fetch_root_keys
-from services.tools.keys.replace_keys.systems import ComposeSystem, ServedSystem, System
 from services.tools.keys.replace_keys.wording import describe_plan, describe_result
 from services.tools.options import DEFAULT_DATA, Data, parse_place
-from services.tools.running.runtime.compose_host import ComposeHost
-from services.tools.running.serve.children import interrupt_on_signals
-from services.tools.running.serve.data_folder import DataFolder
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
@@ -95,10 +96,10 @@ def replace_keys(
     interrupt_on_signals()
     place = parse_place(place)
     folder = folder.expanduser().absolute()
-    system: System = (
-        ComposeSystem(ComposeHost(exchange))
+    system: Installation = (
+        ComposeInstallation(exchange)
         if exchange
-        else ServedSystem(DataFolder(data.expanduser().resolve()))
+        else ServedInstallation(DataFolder(data.expanduser().resolve()))
     )
     with exit_on_error():
         GenesisRecord.read(system.home)
@@ -112,11 +113,15 @@ def replace_keys(
             if exists(folder / ENCRYPTED_KEYS):
                 _repeat_result(system)
                 return
-        with system.locked():
-            _replace(system, folder, place, root_key, yes=yes)
+        try:
+            with system.locked():
+                os.environ.update(system.environment())  # noqa: TID251 - points this process at the installation
+                _replace(system, folder, place, root_key, yes=yes)
+        except FolderInUseError:
+            raise system.ask_to_stop() from None
 
 
-def _repeat_result(system: System) -> None:
+def _repeat_result(system: Installation) -> None:
     with steps.verified(system) as replacement:
         echo(join("\n", describe_result(system, replacement.log)))
     echo(
@@ -127,7 +132,9 @@ def _repeat_result(system: System) -> None:
     )
 
 
-def _replace(system: System, folder: Path, place: str, root_key: Path | None, *, yes: bool) -> None:
+def _replace(
+    system: Installation, folder: Path, place: str, root_key: Path | None, *, yes: bool
+) -> None:
     progress = Progress.read(system.home)
     if progress is None or progress.stage < Stage.SIGNING_KEYS_REPLACED:
         _check_folder(system, folder)
@@ -143,12 +150,12 @@ def _replace(system: System, folder: Path, place: str, root_key: Path | None, *,
     steps.finish(system, progress, steps.NewCopy(folder, place, passphrase or ""))
 
 
-def _pauses(system: System, progress: Progress) -> bool:
+def _pauses(system: Installation, progress: Progress) -> bool:
     """Return whether this run will end before the copy, so that the operator can start the system."""
     return system.needs_operator and progress.stage < Stage.LOG_KEY_REPLACED
 
 
-def _check_folder(system: System, folder: Path) -> None:
+def _check_folder(system: Installation, folder: Path) -> None:
     """Refuse, before anything changes, what would keep the copy from being written or recorded."""
     if exists(folder, follow_symlinks=False) or not os.access(folder.parent, os.W_OK):
         raise UnusableFolderError(folder)
@@ -159,7 +166,7 @@ def _check_folder(system: System, folder: Path) -> None:
 
 
 def _begin(
-    system: System, begun: Progress | None, folder: Path, root_key: Path | None, *, yes: bool
+    system: Installation, begun: Progress | None, folder: Path, root_key: Path | None, *, yes: bool
 ) -> tuple[Progress, str | None]:
     """Ask for all that the run needs, and bring the root keys here. Return the progress and any new passphrase."""
     home = system.home

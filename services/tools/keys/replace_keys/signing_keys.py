@@ -12,7 +12,7 @@ from typing import Final
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.home_folder import load_or_create_key
 from services.common.installation.retired_secrets import RetiredSecrets
-from services.tools.keys.files.root_key import ROOT_KEY_FILE, RootKeyInactiveError
+from services.tools.installation.key_files.root_key import ROOT_KEY_FILE, RootKeyInactiveError
 from services.tools.keys.key_events import OWNER as DOOR_OWNER
 from services.tools.keys.key_events import publish_in_order, read_current_keys
 from services.tools.keys.root_grants import RootGrants

@@ -14,13 +14,14 @@ from services.tools.keys.key_replacement import KeyReplacement
 from services.tools.keys.replace_keys.progress import Progress, Stage
 from services.tools.keys.replace_keys.signing_keys import SigningKeys, delete_root_keys
 from services.tools.keys.replace_keys.wording import describe_result
+from services.tools.restoring.repair.lost_entries import check_log_length
 from services.tools.restoring.steps.committed_log import configured_commit_point
 from thidua.cli.answers import note
 from thidua.cli.progress import progress_bar
 from thidua.cli.terminal import echo
 from thidua.file_presence import exists
 from thidua.language import both, join
-lazy from services.tools.keys.replace_keys.systems import System
+lazy from services.tools.installation.protocol import Installation
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +34,7 @@ class NewCopy:
 
 
 @contextmanager
-def verified(system: System) -> Iterator[KeyReplacement]:
+def verified(system: Installation) -> Iterator[KeyReplacement]:
     """Verify the installation's archive. Nothing is written."""
     record = GenesisRecord.read(system.home)
     public = SealedLog(system.archive).public
@@ -46,7 +47,7 @@ def verified(system: System) -> Iterator[KeyReplacement]:
 
 
 @contextmanager
-def stopped(system: System) -> Iterator[None]:
+def stopped(system: Installation) -> Iterator[None]:
     """Stop the system and keep it so, or ask the operator to stop it."""
     system.stop()
     with ExitStack() as stack:
@@ -57,7 +58,7 @@ def stopped(system: System) -> Iterator[None]:
         yield
 
 
-def replace_log_key(system: System, progress: Progress) -> Progress:
+def replace_log_key(system: Installation, progress: Progress) -> Progress:
     """Replace the log's key and the stores' passwords, or finish doing so."""
     with stopped(system), verified(system) as replacement:
         if replacement.is_unfinished or len(replacement.log_keys) <= progress.log_keys:
@@ -66,12 +67,12 @@ def replace_log_key(system: System, progress: Progress) -> Progress:
     return progress.reach(Stage.LOG_KEY_REPLACED, system.home)
 
 
-def finish(system: System, progress: Progress, copy: NewCopy) -> None:
+def finish(system: Installation, progress: Progress, copy: NewCopy) -> None:
     """Replace the keys that the log registers, copy all keys, make a backup, and print what remains."""
     home = system.home
     with verified(system) as replacement:
         log = replacement.log
-    with system.running() as (door_url, redis_url):
+    with system.running([check_log_length]) as (door_url, redis_url):
         keys = SigningKeys(home, replacement.record, log, door_url, redis_url)
         if progress.stage < Stage.SIGNING_KEYS_REPLACED:
             keys.replace()

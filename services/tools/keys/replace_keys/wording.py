@@ -13,10 +13,10 @@ from thidua.deciding.root_keys import is_root_key_name
 from thidua.language import both, concat, labelled
 from thidua.tlog.key_fingerprint import key_fingerprint
 lazy from services.caretaker.backups.verified_log import LogToRestore
-lazy from services.tools.keys.replace_keys.systems import System
+lazy from services.tools.installation.protocol import Installation
 
 
-def describe_plan(system: System, copy: Path, *, keeps_root_key: bool) -> Iterator[str]:
+def describe_plan(system: Installation, copy: Path, *, keeps_root_key: bool) -> Iterator[str]:
     yield concat(
         both("KẾ HOẠCH THAY KHÓA", "PLAN FOR NEW KEYS"),
         f": {GenesisRecord.read(system.home).origin}",
@@ -49,7 +49,9 @@ def describe_plan(system: System, copy: Path, *, keeps_root_key: bool) -> Iterat
     yield from _numbered(steps)
 
 
-def describe_result(system: System, log: LogToRestore, *, has_backup: bool = True) -> Iterator[str]:
+def describe_result(
+    system: Installation, log: LogToRestore, *, has_backup: bool = True
+) -> Iterator[str]:
     """Yield the present keys, and the steps for people. Nothing shows whether those were taken, so they are always listed."""
     record = GenesisRecord.read(system.home)
     fingerprint = key_fingerprint(record.policy(), record.log_keys)

@@ -13,7 +13,7 @@ from services.caretaker.backups.manifest import InvalidBackupError
 from services.common.installation.exits import VERIFICATION_ERRORS
 from services.common.installation.home_folder import RECORD
 from services.tools.backing_up.backup_trust import BackupTrust, trust_backup
-from services.tools.keys.files.log_key_trust import Claim, choose_log_keys
+from services.tools.installation.key_files.log_key_trust import Claim, choose_log_keys
 from services.tools.restoring.recover.histories import (
     Backup,
     Damaged,

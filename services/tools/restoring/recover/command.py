@@ -16,8 +16,14 @@ from services.common.installation.exits import exit_on_error
 from services.common.installation.home_folder import RECORD
 from services.common.installation.scratch import scratch_folder
 from services.common.installation.suggestions import FOLDER, with_commands
-from services.tools.keys.files.log_key_trust import FormerKeyError
-from services.tools.keys.files.root_key import ROOT_KEY_FILE
+from services.tools.installation.compose import ComposeInstallation
+from services.tools.installation.key_files.log_key_trust import FormerKeyError
+from services.tools.installation.key_files.root_key import ROOT_KEY_FILE
+from services.tools.installation.protocol import BackupFolders, Installation
+from services.tools.installation.served.children import interrupt_on_signals
+from services.tools.installation.served.data_folder import DataFolder
+from services.tools.installation.served.installation import ServedInstallation
+from services.tools.installation.site_settings import SiteSettings
 from services.tools.options import DEFAULT_DATA, Data, PolicyFile
 from services.tools.restoring.options import AcceptFormerKey, Reason
 from services.tools.restoring.recover import steps
@@ -25,19 +31,10 @@ from services.tools.restoring.recover.findings import Findings, read_files, read
 from services.tools.restoring.recover.keys_copy import KeysCopy, is_keys_copy, open_keys
 from services.tools.restoring.recover.own_log import InstalledError, verify_own_log
 from services.tools.restoring.recover.planning import Request, choose_vault_backup, make_plan
-from services.tools.restoring.recover.site_settings import SiteSettings, choose_settings
-from services.tools.restoring.recover.sites import (
-    BackupFolders,
-    ComposeSite,
-    ServedSite,
-    Site,
-    stop_rehearsal,
-    trust_certificates,
-)
+from services.tools.restoring.recover.rehearsal_stores import stop_rehearsal, trust_certificates
+from services.tools.restoring.recover.settings_choice import choose_settings
 from services.tools.restoring.repair.lost_entries import projected_position
 from services.tools.restoring.steps.restore_log import validate_reason
-from services.tools.running.serve.children import interrupt_on_signals
-from services.tools.running.serve.data_folder import DataFolder
 from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised
 from thidua.cli.verify import EXIT_FAILS
@@ -59,7 +56,7 @@ _BUCKETS: Final = {
 class KeysNeededError(RejectError):
     """The machine lacks keys, and the command names no copy of them."""
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: Installation) -> None:
         super().__init__(both("Máy này thiếu khóa của sổ.", "This machine lacks the log's keys."))
         advice = both(
             f"Chưa ghi gì. Hãy nêu bản sao khóa thay cho {FOLDER}, và sau đó thư mục sao lưu nếu sổ cũng mất:",
@@ -188,8 +185,10 @@ def recover(
     entries that the backup lacks, and can be run again after an interruption. With Compose, run deploy/admin recover.
     """
     interrupt_on_signals()
-    site: Site = (
-        ComposeSite(exchange) if exchange else ServedSite(DataFolder(data.expanduser().resolve()))
+    site: Installation = (
+        ComposeInstallation(exchange)
+        if exchange
+        else ServedInstallation(DataFolder(data.expanduser().resolve()))
     )
     with exit_on_error(), ExitStack() as stack:
         consent = steps.Consent(validate_reason(reason), accept_loss, accept_former_key)
@@ -245,7 +244,7 @@ def recover(
 
 
 def _sort_paths(
-    site: Site, first: Path | None, second: str | None
+    site: Installation, first: Path | None, second: str | None
 ) -> tuple[Path | None, str | None]:
     """Return the copy of the keys and the backup. On a machine that has its keys, a single path may be either."""
     if first is None:
@@ -272,7 +271,7 @@ def _list_arguments(
     return arguments + [flag for flag, is_given in flags.items() if is_given]
 
 
-def _look_at(site: Site) -> Findings:
+def _look_at(site: Installation) -> Findings:
     findings = read_files(site)
     with site.asking_redis() as answers:
         if answers:
@@ -284,7 +283,12 @@ def _look_at(site: Site) -> Findings:
 
 
 def _open_keys(
-    stack: ExitStack, site: Site, named: Path | None, policy: Path | None, *, is_rehearsal: bool
+    stack: ExitStack,
+    site: Installation,
+    named: Path | None,
+    policy: Path | None,
+    *,
+    is_rehearsal: bool,
 ) -> KeysCopy:
     if named is not None:
         copy = stack.enter_context(open_keys(named, policy))
@@ -296,7 +300,7 @@ def _open_keys(
     return KeysCopy(site.secrets, policy)
 
 
-def _leave_as_it_is(site: Site) -> None:
+def _leave_as_it_is(site: Installation) -> None:
     echo(
         both(
             "Máy này có đủ sổ, khóa và thiết lập, nên không cần khôi phục.",
@@ -334,7 +338,7 @@ def _show(plan: Plan, consent: steps.Consent, *, is_rehearsal: bool) -> None:
 
 
 def _agree_on(
-    plan: Plan, site: Site, consent: steps.Consent, *, yes: bool, has_named_backup: bool
+    plan: Plan, site: Installation, consent: steps.Consent, *, yes: bool, has_named_backup: bool
 ) -> bool:
     """Show the plan and ask, unless it only finishes an earlier run. Return whether there is anything to do."""
     found = plan.findings

@@ -6,7 +6,7 @@ from typing import Final
 
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.common.installation.recovery_mark import RECOVERY_MARK
-from services.tools.installing.new_log import SIGNING_SERVICES
+from services.tools.installation.new_log import SIGNING_SERVICES
 from services.tools.restoring.recover.next_steps import Outcome
 from services.tools.restoring.steps.unfinished_restore import unfinished_position
 from thidua.contracts.units import LogOpened
@@ -17,8 +17,8 @@ from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.tiles import TILES
-lazy from services.tools.restoring.recover.sites import Site
-lazy from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.installation.protocol import Installation
+lazy from services.tools.installation.stores import Stores
 lazy from thidua_server.redis_log.redis_log import RedisLog
 
 _PAGE: Final = 1000
@@ -126,7 +126,7 @@ class Findings:
         return summary(self) == summary(other)
 
 
-def read_files(site: Site) -> Findings:
+def read_files(site: Installation) -> Findings:
     """Return what the machine's files show. Redis is not asked."""
     stores = site.stores
     unfinished = unfinished_position(site.archive)
@@ -152,7 +152,7 @@ def read_files(site: Site) -> Findings:
     )
 
 
-def read_redis(site: Site, sealed: int) -> RedisPart:
+def read_redis(site: Installation, sealed: int) -> RedisPart:
     """Return what the running Redis has beyond the *sealed* entries."""
 
     async def read(log: RedisLog) -> RedisPart:

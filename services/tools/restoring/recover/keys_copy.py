@@ -20,10 +20,10 @@ from services.common.installation.founding_record import ONLY_ON_THIS_MACHINE, G
 from services.common.installation.home_folder import PRIVATE, RECORD
 from services.common.installation.secret_mounts import MOUNTS
 from services.tools.backing_up.encrypted_keys import open_keys_copy
-from services.tools.installing.provisioning.secrets_folder import FOUNDING
-from services.tools.keys.files.encrypted_copy import ENCRYPTED_KEYS
-from services.tools.keys.files.key_checks import find_genesis_folder
-from services.tools.keys.files.root_key import ROOT_KEY_FILE
+from services.tools.installation.key_files.encrypted_copy import ENCRYPTED_KEYS
+from services.tools.installation.key_files.key_checks import find_genesis_folder
+from services.tools.installation.key_files.root_key import ROOT_KEY_FILE
+from services.tools.installation.provisioning.secrets_folder import FOUNDING
 from services.tools.restoring.steps.restore_files import copy_file
 from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError

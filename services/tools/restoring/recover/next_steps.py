@@ -10,8 +10,8 @@ from pydantic import BaseModel, ValidationError
 
 from services.common.installation.suggestions import FOLDER, with_commands
 from thidua.language import both, concat
-lazy from services.tools.restoring.recover.site_settings import SiteSettings
-lazy from services.tools.restoring.recover.sites import Site
+lazy from services.tools.installation.protocol import Installation
+lazy from services.tools.installation.site_settings import SiteSettings
 
 _LISTED_KEYS: Final = 10
 
@@ -66,7 +66,7 @@ class Surroundings:
 
 
 def describe_next_steps(
-    site: Site, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
+    site: Installation, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
 ) -> Iterator[str]:
     steps = [
         *_before_opening(site, settings, outcome, surroundings),
@@ -94,7 +94,7 @@ def list_keys(kids: Sequence[str]) -> str:
 
 
 def _before_opening(
-    site: Site, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
+    site: Installation, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
 ) -> Iterator[str]:
     if not outcome.can_start:
         yield both(
@@ -143,7 +143,7 @@ def _before_opening(
     )
 
 
-def _describe_invitation(site: Site, surroundings: Surroundings) -> str:
+def _describe_invitation(site: Installation, surroundings: Surroundings) -> str:
     command = f"{site.admin} log invite"
     if not surroundings.has_root_key:
         command += f" --root-key {shlex.quote(surroundings.copy_with_root_key or FOLDER)}"
@@ -164,7 +164,7 @@ def _describe_lost_keys(outcome: Outcome) -> str:
     return concat(step, " ", both("Trong số đó", "Among them"), f": {list_keys(outcome.lost_keys)}")
 
 
-def _describe_closure(site: Site, settings: SiteSettings) -> str:
+def _describe_closure(site: Installation, settings: SiteSettings) -> str:
     if site.closing_line(settings) is None:
         return both(
             "Trang chỉ nghe ở 127.0.0.1. Nếu có proxy riêng phía trước, chưa bật proxy đó; từ máy khác, vào trang qua ssh -L.",
@@ -176,7 +176,7 @@ def _describe_closure(site: Site, settings: SiteSettings) -> str:
     )
 
 
-def _describe_opening(site: Site, settings: SiteSettings) -> str:
+def _describe_opening(site: Installation, settings: SiteSettings) -> str:
     line = site.closing_line(settings)
     if line is None:
         return both(
@@ -189,7 +189,7 @@ def _describe_opening(site: Site, settings: SiteSettings) -> str:
     )
 
 
-def _afterwards(site: Site, outcome: Outcome, surroundings: Surroundings) -> Iterator[str]:
+def _afterwards(site: Installation, outcome: Outcome, surroundings: Surroundings) -> Iterator[str]:
     if outcome.may_have_been_public and surroundings.is_members_only:
         step = both(
             "Hiện chỉ thành viên xem được sổ. Nếu ngay trước sự cố sổ vẫn công khai, hãy công khai lại:",

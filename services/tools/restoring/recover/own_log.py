@@ -8,8 +8,12 @@ from services.caretaker.backups.verified_log import LogToRestore, verify_for_res
 from services.common.installation.exits import VERIFICATION_ERRORS
 from services.common.installation.founding_record import GenesisRecord
 from services.notifications.backup import has_addresses
-from services.tools.keys.files.key_checks import check_keys
-from services.tools.keys.files.log_key_trust import Claim, choose_log_keys, find_signing_key
+from services.tools.installation.key_files.key_checks import check_keys
+from services.tools.installation.key_files.log_key_trust import (
+    Claim,
+    choose_log_keys,
+    find_signing_key,
+)
 from services.tools.restoring.recover.findings import ArchiveDamagedError, Findings, RedisPart
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.repair.lost_entries import (
@@ -28,8 +32,8 @@ from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.key_fingerprint import read_claimed_policy
 from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.policy import Policy
+lazy from services.tools.installation.stores import Stores
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
-lazy from services.tools.restoring.repair.stores import Stores
 
 
 class InstalledError(RejectError):

@@ -20,11 +20,11 @@ from services.tools.restoring.recover.choice import (
 from services.tools.restoring.recover.next_steps import list_keys
 from services.tools.restoring.recover.sources import format_moment
 from thidua.language import both, concat, join, labelled
+lazy from services.tools.installation.site_settings import SiteSettings
 lazy from services.tools.restoring.recover.findings import Findings
 lazy from services.tools.restoring.recover.histories import Damaged
 lazy from services.tools.restoring.recover.lost_keys import RestoredKeys
 lazy from services.tools.restoring.recover.passed_over import PassedOver
-lazy from services.tools.restoring.recover.site_settings import SiteSettings
 
 _WIDTH: Final = 28
 

@@ -16,6 +16,7 @@ from services.caretaker.backups.schedule.backup_settings import BackupScheduleSe
 from services.caretaker.backups.vault_backup import read_vault_backup
 from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.backing_up.backup_trust import BackupTrust, trust_commit_point
+from services.tools.installation.site_settings import SiteSettings
 from services.tools.restoring.recover.choice import (
     Choice,
     NoBackupError,
@@ -27,7 +28,7 @@ from services.tools.restoring.recover.histories import Damaged, History
 from services.tools.restoring.recover.lost_keys import RestoredKeys
 from services.tools.restoring.recover.passed_over import PassedOver, find_passed_over
 from services.tools.restoring.recover.plan import Plan
-from services.tools.restoring.recover.site_settings import SiteSettings, choose_settings
+from services.tools.restoring.recover.settings_choice import choose_settings
 from services.tools.restoring.recover.sources import (
     BucketSource,
     FolderSource,
@@ -44,9 +45,9 @@ from thidua.file_presence import exists, is_dir, may_exist
 from thidua.language import both, concat
 from thidua_server.service.bucket import BucketUnavailableError
 lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.tools.installation.protocol import BackupFolders
 lazy from services.tools.restoring.recover.findings import Findings
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
-lazy from services.tools.restoring.recover.sites import BackupFolders
 
 _EXAMPLE_SETTINGS: Final = Path("/deploy/.env.example")
 

@@ -15,7 +15,8 @@ from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.installation.scratch import folder_for_keys
 from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
-from services.tools.installing.provisioning.secrets_folder import FOUNDING
+from services.tools.installation.protocol import Installation
+from services.tools.installation.provisioning.secrets_folder import FOUNDING
 from services.tools.restoring.recover.findings import Findings, read_files, read_redis
 from services.tools.restoring.recover.next_steps import Outcome, describe_next_steps
 from services.tools.restoring.recover.own_log import (
@@ -25,7 +26,7 @@ from services.tools.restoring.recover.own_log import (
     refill,
     verify_own_log,
 )
-from services.tools.restoring.recover.sites import Site, temporary_stores
+from services.tools.restoring.recover.rehearsal_stores import temporary_stores
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.recover.surroundings import survey
 from services.tools.restoring.steps.backup_restore import format_contents, run_restore
@@ -38,9 +39,9 @@ from thidua.cli.terminal import echo
 from thidua.errors import RejectError, ThiduaError
 from thidua.language import both, concat, join
 lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.tools.installation.site_settings import SiteSettings
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 lazy from services.tools.restoring.recover.plan import Plan
-lazy from services.tools.restoring.recover.site_settings import SiteSettings
 
 
 class MachineChangedError(RejectError):
@@ -77,7 +78,7 @@ class Recovery:
     and ``arguments`` repeat her command.
     """
 
-    site: Site
+    site: Installation
     keys: KeysCopy
     named_keys: Path | None
     plan: Plan
@@ -110,7 +111,7 @@ class Recovery:
             outcome = self._mark(outcome, stage="restoring", arguments=self.arguments)
             # Closed from the start, so that no interruption leaves the site open.
             closed = self.plan.settings.closed_by(site.closing_line(self.plan.settings))
-            with site.prepared(self.keys, closed) as variables:
+            with site.prepared(self.keys.install, closed) as variables:
                 os.environ.update(variables)
                 with self._undone_if_refused():
                     outcome = self._bring_back_log(outcome)

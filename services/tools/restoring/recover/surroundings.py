@@ -15,17 +15,19 @@ from services.caretaker.backups.schedule.off_machine import (
 from services.common.access.mode import read_mode
 from services.common.installation.key_digests import key_digests
 from services.common.installation.reaching import FolderSilentError, reach
-from services.tools.keys.files.root_key import ROOT_KEY_FILE
+from services.tools.installation.key_files.root_key import ROOT_KEY_FILE
 from services.tools.restoring.recover.next_steps import Surroundings
 from thidua.file_presence import exists
+lazy from services.tools.installation.protocol import Installation
+lazy from services.tools.installation.site_settings import SiteSettings
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
-lazy from services.tools.restoring.recover.site_settings import SiteSettings
-lazy from services.tools.restoring.recover.sites import Site
 
 _BACKUP_FOLDERS: Final = ("THIDUA_BACKUPS", "THIDUA_BACKUP_DIR")
 
 
-def survey(site: Site, settings: SiteSettings, keys: KeysCopy, copy: Path | None) -> Surroundings:
+def survey(
+    site: Installation, settings: SiteSettings, keys: KeysCopy, copy: Path | None
+) -> Surroundings:
     """
     Return what the closing list depends on. *copy* is the copy of the keys that the operator has named.
 

@@ -12,8 +12,8 @@ from services.archive import acknowledgements, check_results, restores, table_ch
 from services.archive.store import PUBLIC
 from services.caretaker.health.damage import NOTHING, Damage, NoIntactCopyError
 from services.common.installation.founding_record import GenesisRecord
-from services.tools.keys.files.checkpoint_key_file import load_held_keys
-from services.tools.restoring.repair.stores import Stores, read_or_empty
+from services.tools.installation.key_files.checkpoint_key_file import load_held_keys
+from services.tools.installation.stores import Stores, read_or_empty
 from thidua.errors import ThiduaError
 from thidua.file_presence import exists, glob
 from thidua.language import both

@@ -14,17 +14,17 @@ from services.caretaker.health.damage import damage_folders
 from services.common.installation.exits import exit_on_error
 from services.common.installation.reaching import reach
 from services.tools.backing_up.encrypted_keys import open_keys_copy
+from services.tools.installation.redis_files import check_redis_files
+from services.tools.installation.repairing import Check
+from services.tools.installation.stores import Stores
 from services.tools.restoring.repair.databases import check_vault
 from services.tools.restoring.repair.lost_entries import REASON, check_log_length
-from services.tools.restoring.repair.redis_files import check_redis_files
 from services.tools.restoring.repair.start import (
     CONFIGURATION,
     DATA,
-    Check,
     has_log,
     update_warnings,
 )
-from services.tools.restoring.repair.stores import Stores
 from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo

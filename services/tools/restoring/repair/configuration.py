@@ -20,9 +20,9 @@ from services.common.installation.secret_mounts import (
     ORIGIN_FILE,
     SECRETS_BY_MOUNT,
 )
-from services.tools.installing.new_log import SIGNING_SERVICES
-from services.tools.keys.files.key_checks import find_genesis_folder
-from services.tools.restoring.repair.stores import Stores, read_or_empty
+from services.tools.installation.key_files.key_checks import find_genesis_folder
+from services.tools.installation.new_log import SIGNING_SERVICES
+from services.tools.installation.stores import Stores, read_or_empty
 from thidua.file_presence import exists, glob, is_file
 from thidua.language import both, concat
 from thidua.tlog.policy import write_policy

@@ -14,7 +14,7 @@ from services.caretaker.health.damage import Damage
 from services.notifications.backup import Subscriptions
 from services.notifications.store import FILE as NOTIFICATIONS_FILE
 from services.reporting.engine.database import sqlite_url
-from services.tools.restoring.repair.stores import (
+from services.tools.installation.stores import (
     Stores,
     give_to_folder_owner,
     read_or_empty,

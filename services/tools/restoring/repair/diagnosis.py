@@ -7,14 +7,14 @@ from services.caretaker.health.damage import Damage, DamagedDataError
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD
 from services.common.installation.redis_connection import RedisUnavailableError
-from services.tools.installing.new_log import LogLostError
+from services.tools.installation.new_log import LogLostError
+from services.tools.installation.redis_files import check_redis_files
 from services.tools.restoring.repair.lost_entries import check_log_length, lost_archive
-from services.tools.restoring.repair.redis_files import check_redis_files
 from services.tools.restoring.repair.start import CONFIGURATION, has_log
 from services.tools.restoring.steps.unfinished_restore import check_finished
 from thidua.errors import ThiduaError
 from thidua.language import concat
-lazy from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.installation.stores import Stores
 
 
 def describe_loss(stores: Stores, *, may_ask_redis: bool) -> str | None:

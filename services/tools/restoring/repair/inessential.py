@@ -16,7 +16,7 @@ from services.caretaker.backups.manifest import (
 from services.caretaker.health.damage import Damage
 from services.common.installation.suggestions import Suggestion
 from services.door.evidence.store import FileUsageRecord
-from services.tools.restoring.repair.stores import Stores, last_bytes, read_scheduled
+from services.tools.installation.stores import Stores, last_bytes, read_scheduled
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 

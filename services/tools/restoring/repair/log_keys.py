@@ -7,9 +7,9 @@ from functools import partial
 from services.caretaker.health.damage import Damage
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.suggestions import Installation, with_commands
-from services.tools.keys.files.checkpoint_key_file import load_held_keys
-from services.tools.keys.files.log_key_trust import OutdatedKeysError, find_signing_key
-from services.tools.restoring.repair.stores import Stores, read_or_empty
+from services.tools.installation.key_files.checkpoint_key_file import load_held_keys
+from services.tools.installation.key_files.log_key_trust import OutdatedKeysError, find_signing_key
+from services.tools.installation.stores import Stores, read_or_empty
 from thidua.errors import StopError, ThiduaError
 from thidua.file_presence import exists
 from thidua.language import both

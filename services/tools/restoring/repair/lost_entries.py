@@ -16,17 +16,17 @@ from services.reporting.engine.database import (
     read_transaction,
     sqlite_url,
 )
+from services.tools.installation.redis_files import REDIS_LOSS
 from services.tools.restoring.repair.archive_files import (
     SIGNATURES_LOSS,
     newest_checkpoint,
     rebuild_tree,
 )
 from services.tools.restoring.repair.databases import READ_MODELS, set_database_aside
-from services.tools.restoring.repair.redis_files import REDIS_LOSS
 from services.tools.restoring.steps.refilling import restore_archived_log
 from thidua.file_presence import exists
 from thidua.language import both
-lazy from services.tools.restoring.repair.stores import Stores
+lazy from services.tools.installation.stores import Stores
 
 REASON: Final = "Tệp dữ liệu của Redis bị hỏng hoặc mất"
 

@@ -1,24 +1,23 @@
 """The checks of a start, which repairs what loses nothing and otherwise stops."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Final
 
 from services.caretaker.backups.destination import WrongFolderError, require_folder
-from services.caretaker.health.damage import DAMAGED, WARNINGS_FILE, Damage, DamagedDataError
+from services.caretaker.health.damage import DAMAGED, WARNINGS_FILE
 from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError
+from services.tools.installation.redis_files import check_redis_files
+from services.tools.installation.repairing import Check, repair_or_stop
 from services.tools.restoring.repair import archive_files, configuration, databases
 from services.tools.restoring.repair.inessential import check_usage_records, find_warnings
 from services.tools.restoring.repair.log_keys import check_log_keys
-from services.tools.restoring.repair.redis_files import check_redis_files
 from thidua.atomic_files import write_whole
 from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.tiles import CHECKPOINT
-lazy from services.tools.restoring.repair.stores import Stores
-
-type Check = Callable[[Stores], Iterable[Damage]]
+lazy from services.tools.installation.stores import Stores
 
 CONFIGURATION: Final = (
     configuration.check_record,
@@ -56,20 +55,6 @@ def check_files(stores: Stores, report: Callable[[str], None]) -> None:
 
 def has_log(stores: Stores) -> bool:
     return exists(stores.home / RECORD) or exists(stores.archive.public / CHECKPOINT)
-
-
-def repair_or_stop(stores: Stores, checks: Iterable[Check], report: Callable[[str], None]) -> None:
-    """Repair what *checks* find if that needs no consent, and raise :class:`DamagedDataError` for the rest."""
-    remaining = []
-    for check in checks:
-        for damage in check(stores):
-            if damage.loss is None:
-                report(concat(both("Đang sửa", "repairing"), " ", damage))
-                damage.repair()
-            else:
-                remaining.append(damage)
-    if remaining:
-        raise DamagedDataError(remaining, stores.installation)
 
 
 def update_warnings(stores: Stores) -> list[str]:

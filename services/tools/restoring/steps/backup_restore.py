@@ -32,17 +32,17 @@ from services.tools.backing_up.backup_trust import (
     trust_commit_point,
 )
 from services.tools.backing_up.encrypted_keys import open_keys_copy
-from services.tools.keys.files.checkpoint_key_file import (
+from services.tools.installation.key_files.checkpoint_key_file import (
     load_current_signer,
     store_log_keys,
 )
-from services.tools.keys.files.key_checks import (
+from services.tools.installation.key_files.key_checks import (
     CheckedKeys,
     check_keys,
     find_genesis_folder,
     format_key_findings,
 )
-from services.tools.keys.files.log_key_trust import FormerKeyError
+from services.tools.installation.key_files.log_key_trust import FormerKeyError
 from services.tools.restoring.steps.committed_log import (
     configured_commit_point,
     fill_redis,

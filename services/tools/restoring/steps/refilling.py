@@ -14,7 +14,7 @@ from services.caretaker.backups.verified_log import (
     verify_for_restore,
 )
 from services.common.installation.exits import exit_on_error
-from services.tools.keys.files.root_key import open_root_key
+from services.tools.installation.key_files.root_key import open_root_key
 from services.tools.log_access import print_result, run_with_log
 from services.tools.restoring.steps.committed_log import (
     configured_commit_point,

@@ -30,7 +30,7 @@ from services.reporting.engine.database import generations as generations_table
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.rebuild import rebuild
 from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
-from services.tools.keys.files.key_checks import find_genesis_folder
+from services.tools.installation.key_files.key_checks import find_genesis_folder
 from thidua.atomic_files import replacing, sync_folders
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir

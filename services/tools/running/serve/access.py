@@ -13,9 +13,9 @@ from services.common.access.mode import (
     store_mode,
 )
 from services.common.access.settings import configured_mode
+from services.tools.installation.served.settings import read_settings
 from services.tools.installing.setup.identity import ORIGIN
-from services.tools.running.serve.settings import read_settings
-lazy from services.tools.running.serve.data_folder import DataFolder
+lazy from services.tools.installation.served.data_folder import DataFolder
 
 
 def choose_mode(folder: DataFolder, mode: Mode) -> None:

@@ -25,26 +25,15 @@ from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.partition import PARTITION, require_default_partition
 from services.common.installation.recovery_mark import RecoveryMark
 from services.common.installation.suggestions import FOLDER, Installation
-from services.tools.installing.policy_file import prepare_paper_record
-from services.tools.installing.setup.form import ask_in_browser
-from services.tools.installing.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
-from services.tools.installing.setup.invitations import setup_link_lines
-from services.tools.options import DEFAULT_DATA, Data
-from services.tools.restoring.repair.diagnosis import describe_loss
-from services.tools.restoring.repair.lost_entries import check_log_length
-from services.tools.restoring.repair.redis_files import check_redis_files
-from services.tools.restoring.repair.start import check_files, repair_or_stop
-from services.tools.restoring.repair.stores import Stores
-from services.tools.restoring.steps.unfinished_restore import RestoreUnfinishedError, check_finished
-from services.tools.running.runtime.forking import FORK_SERVER
-from services.tools.running.runtime.processes import NOTIFICATIONS, System
-from services.tools.running.runtime.proxy import serve_proxy
-from services.tools.running.serve.access import choose_mode, settle_mode
-from services.tools.running.serve.children import interrupt_on_signals, kill_orphans
-from services.tools.running.serve.data_folder import DataFolder, FolderError, FolderInUseError
-from services.tools.running.serve.deployment import deployment
-from services.tools.running.serve.genesis import ensure_log
-from services.tools.running.serve.settings import (
+from services.tools.installation.redis_files import check_redis_files
+from services.tools.installation.repairing import repair_or_stop
+from services.tools.installation.runtime.forking import FORK_SERVER
+from services.tools.installation.runtime.processes import NOTIFICATIONS, System
+from services.tools.installation.runtime.proxy import serve_proxy
+from services.tools.installation.served.children import interrupt_on_signals, kill_orphans
+from services.tools.installation.served.data_folder import DataFolder, FolderError, FolderInUseError
+from services.tools.installation.served.deployment import deployment
+from services.tools.installation.served.settings import (
     format_process_urls,
     has_notifications,
     operator_environment,
@@ -52,13 +41,25 @@ from services.tools.running.serve.settings import (
     repair_environment,
     service_environment,
 )
-from services.tools.running.serve.site_address import (
+from services.tools.installation.served.site_address import (
     CERTIFICATE,
     KEY,
     LISTEN,
     PUBLIC_URL,
     site_address,
 )
+from services.tools.installation.stores import Stores
+from services.tools.installing.policy_file import prepare_paper_record
+from services.tools.installing.setup.form import ask_in_browser
+from services.tools.installing.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
+from services.tools.installing.setup.invitations import setup_link_lines
+from services.tools.options import DEFAULT_DATA, Data
+from services.tools.restoring.repair.diagnosis import describe_loss
+from services.tools.restoring.repair.lost_entries import check_log_length
+from services.tools.restoring.repair.start import check_files
+from services.tools.restoring.steps.unfinished_restore import RestoreUnfinishedError, check_finished
+from services.tools.running.serve.access import choose_mode, settle_mode
+from services.tools.running.serve.genesis import ensure_log
 from services.tools.running.serve.supervisor import Supervisor
 from services.tools.running.serve.systemd import advice_lines, unit_for_this_user
 from thidua.atomic_files import write_whole

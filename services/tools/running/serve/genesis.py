@@ -9,7 +9,7 @@ from dotenv import set_key
 from services.common.access.mode import ACCESS, Mode
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.suggestions import Installation
-from services.tools.installing.new_log import (
+from services.tools.installation.new_log import (
     LogLostError,
     check_commit_point_unused,
     existing_log_name,
@@ -17,6 +17,7 @@ from services.tools.installing.new_log import (
     is_log_initialised,
     recreate_genesis_record,
 )
+from services.tools.installation.served.settings import commit_point_address, read_settings
 from services.tools.installing.setup.first_entries import initialise_log
 from services.tools.installing.setup.identity import (
     AUTHORITY,
@@ -26,13 +27,12 @@ from services.tools.installing.setup.identity import (
     check_identity,
     complete_identity,
 )
-from services.tools.running.serve.settings import commit_point_address, read_settings
 from thidua.client.invitation_link import InvitationLink
 from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.settings import Settings
-lazy from services.tools.running.serve.data_folder import DataFolder
+lazy from services.tools.installation.served.data_folder import DataFolder
 
 
 class IdentityChangedError(RejectError):

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, NoReturn
 
-from services.tools.running.runtime.processes import REDIS, System
+from services.tools.installation.runtime.processes import REDIS, System
 from thidua.errors import ThiduaError
 from thidua.language import both, concat, message_of
 from thidua_server.service.embedded_redis import LOOPBACK, NotStartedError, free_port

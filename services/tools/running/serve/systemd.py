@@ -8,14 +8,14 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from services.tools.installing.setup.identity import AUTHORITY, NAME, ORIGIN
-from services.tools.running.serve.site_address import (
+from services.tools.installation.served.site_address import (
     CERTIFICATE,
     KEY,
     LISTEN,
     PUBLIC_URL,
     site_address,
 )
+from services.tools.installing.setup.identity import AUTHORITY, NAME, ORIGIN
 from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.errors import RejectError
 from thidua.language import Bilingual, Message, both, concat

@@ -2,9 +2,9 @@
 
 import subprocess
 
-from services.tools.restoring.repair.redis_files import check_redis_files
-from services.tools.restoring.repair.start import repair_or_stop
-from services.tools.restoring.repair.stores import Stores
+from services.tools.installation.redis_files import check_redis_files
+from services.tools.installation.repairing import repair_or_stop
+from services.tools.installation.stores import Stores
 from tests.deploy.stack import DEPLOY
 
 SCRIPT = (DEPLOY / "redis" / "start", "echo", "started")

@@ -6,12 +6,12 @@ import pytest
 
 from services.caretaker.health.damage import DamagedDataError, NoIntactCopyError
 from services.common.access.mode import read_mode, store_mode
-from services.tools.installing.new_log import plan_new_log, write_genesis_record
+from services.tools.installation.new_log import plan_new_log, write_genesis_record
+from services.tools.installation.served.data_folder import DataFolder
+from services.tools.installation.served.settings import repair_environment
+from services.tools.installation.stores import Stores, read_or_empty
 from services.tools.restoring.repair.configuration import check_secrets
 from services.tools.restoring.repair.start import check_files
-from services.tools.restoring.repair.stores import Stores, read_or_empty
-from services.tools.running.serve.data_folder import DataFolder
-from services.tools.running.serve.settings import repair_environment
 from tests.tools.running.serve.damage import HARMS, harm
 from tests.tools.running.serve.running import AUTHORITY, NAME, ORIGIN
 

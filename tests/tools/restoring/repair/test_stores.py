@@ -3,7 +3,7 @@
 import errno
 from pathlib import Path
 
-from services.tools.restoring.repair.stores import Stores
+from services.tools.installation.stores import Stores
 
 
 def test_an_absent_file_is_set_aside_on_a_read_only_disk_too(tmp_path, monkeypatch):

@@ -18,8 +18,8 @@ import pytest
 import redis
 
 from services.caretaker.health.damage import DamagedDataError
-from services.tools.restoring.repair.redis_files import check_redis_files
-from services.tools.restoring.repair.stores import Stores
+from services.tools.installation.redis_files import check_redis_files
+from services.tools.installation.stores import Stores
 from tests.support.log_contract import SUBJECT, LogContract, entry, request
 from tests.support.servers import redis_binary
 from tests.tools.restoring.repair.redis_start import SCRIPT, start_container, start_served

@@ -10,12 +10,12 @@ import redis
 
 from services.common.installation.founding_record import GenesisRecord
 from services.door.evidence.settings import EvidenceStoreSettings
-from services.tools.installing.new_log import LogLostError, NotASandboxError
+from services.tools.installation.new_log import LogLostError, NotASandboxError
+from services.tools.installation.served.children import kill_orphans, spawn
+from services.tools.installation.served.data_folder import DataFolder, FolderError
+from services.tools.installation.served.settings import read_settings, service_environment
 from services.tools.installing.setup.identity import AUTHORITY, NAME, ORIGIN, InvalidIdentityError
-from services.tools.running.serve.children import kill_orphans, spawn
-from services.tools.running.serve.data_folder import DataFolder, FolderError
 from services.tools.running.serve.genesis import IdentityChangedError, ensure_log
-from services.tools.running.serve.settings import read_settings, service_environment
 from services.tools.running.serve.supervisor import restart_delay, rotate_log_file
 from tests.tools.running.serve.running import thidua
 from thidua.log import Names, read_entry

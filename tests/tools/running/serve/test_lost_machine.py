@@ -14,8 +14,8 @@ import pytest
 
 from services.caretaker.backups.bucket_copy import BackupBucket
 from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.tools.running.serve.data_folder import DataFolder
-from services.tools.running.serve.settings import service_environment
+from services.tools.installation.served.data_folder import DataFolder
+from services.tools.installation.served.settings import service_environment
 from tests.bench.baseline import Baseline
 from tests.bench.starting import THIDUA
 from tests.door.evidence.files import pdf

@@ -17,7 +17,7 @@ from typer.testing import CliRunner
 
 from services.archive.check_results import read_checks
 from services.archive.integrity import read_integrity_problems
-from services.tools.installing.new_log import write_genesis_record
+from services.tools.installation.new_log import write_genesis_record
 from tests.audit.clock_ahead import ClockAhead
 from tests.door.evidence.signed_files import ROOT, revocation_list, signed
 from tests.support.clock import LAST_YEAR, real_now

@@ -13,7 +13,7 @@ import redis
 
 from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import JUDGES
-from services.tools.installing.new_log import write_genesis_record
+from services.tools.installation.new_log import write_genesis_record
 from tests.audit.sealed import sealed
 from tests.support.paths import SEED
 from tests.support.played import played

@@ -6,6 +6,14 @@ from concurrent.futures import Future
 import httpx
 import pytest
 
+from services.tools.installation.served.site_address import (
+    CERTIFICATE,
+    KEY,
+    LISTEN,
+    PUBLIC_URL,
+    SiteAddressError,
+    site_address,
+)
 from services.tools.installing.setup.form import setup_app
 from services.tools.installing.setup.identity import (
     AUTHORITY,
@@ -15,14 +23,6 @@ from services.tools.installing.setup.identity import (
     InvalidIdentityError,
     check_identity,
     code_from_name,
-)
-from services.tools.running.serve.site_address import (
-    CERTIFICATE,
-    KEY,
-    LISTEN,
-    PUBLIC_URL,
-    SiteAddressError,
-    site_address,
 )
 from thidua.client.invitation_link import InvitationLink
 

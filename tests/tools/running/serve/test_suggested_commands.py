@@ -14,8 +14,8 @@ import pytest
 import yaml
 
 from services.common.installation.suggestions import FOLDER, PLACE, Installation, Suggestion
-from services.tools.running.serve.data_folder import DataFolder
-from services.tools.running.serve.settings import operator_environment
+from services.tools.installation.served.data_folder import DataFolder
+from services.tools.installation.served.settings import operator_environment
 from tests.deploy.stand_in import admin
 from tests.support.waiting import PATIENCE
 from tests.tools.running.serve.running import IDENTITY, THIDUA, Served, succeeded, thidua

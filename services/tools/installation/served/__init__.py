@@ -1,0 +1,1 @@
+"""The data folder of ``thidua serve``, with its settings and processes."""

@@ -1,0 +1,165 @@
+"""The installation in a data folder of ``thidua serve``."""
+
+import shlex
+import subprocess
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from services.common.access.mode import ACCESS, read_mode
+from services.common.installation.recovery_mark import RECOVERY_MARK
+from services.tools.installation.protocol import BackupFolders, OperatorNeededError
+from services.tools.installation.redis_files import check_redis_files
+from services.tools.installation.repairing import Check, repair_or_stop
+from services.tools.installation.runtime.processes import System
+from services.tools.installation.served.children import kill_orphans
+from services.tools.installation.served.data_folder import DataFolder
+from services.tools.installation.served.deployment import deployment
+from services.tools.installation.served.settings import (
+    backup_folders,
+    repair_environment,
+    service_environment,
+)
+from services.tools.installation.served.site_address import CERTIFICATE, LISTEN
+from services.tools.installation.site_settings import SiteSettings
+from services.tools.installation.stores import Stores
+from thidua.atomic_files import write_whole
+from thidua.cli.answers import note
+from thidua.cli.terminal import echo
+from thidua.language import Bilingual, both, concat
+from thidua_server.service.embedded_redis import LOOPBACK
+
+_RESTART_SERVE: Final = Bilingual("khởi động lại thidua serve", "restart thidua serve")
+
+
+@dataclass(frozen=True, slots=True)
+class ServedInstallation:
+    """The data folder of ``thidua serve``."""
+
+    folder: DataFolder
+    is_started: bool = False
+    needs_operator: bool = False
+    restart: Bilingual = _RESTART_SERVE
+
+    @property
+    def stores(self) -> Stores:
+        return Stores.from_environment(repair_environment(self.folder))
+
+    @property
+    def secrets(self) -> Path:
+        return self.folder.secrets_dir
+
+    @property
+    def home(self) -> Path:
+        return self.folder.keys_dir
+
+    @property
+    def archive(self) -> Path:
+        return self.folder.archive_dir
+
+    @property
+    def settings_file(self) -> Path:
+        return self.folder.settings_file
+
+    @property
+    def settings_name(self) -> str:
+        return str(self.settings_file)
+
+    @property
+    def admin(self) -> str:
+        return f"thidua admin --data {shlex.quote(str(self.folder.path))}"
+
+    @property
+    def start(self) -> str:
+        return f"thidua serve --data {shlex.quote(str(self.folder.path))}"
+
+    @property
+    def make_public(self) -> str:
+        return f"{self.start} --access public"
+
+    def backup_folders(self, settings: SiteSettings) -> BackupFolders:
+        folders = backup_folders(self.folder, settings.values)
+        scheduled = Path(folders["THIDUA_BACKUP_DIR"])
+        return BackupFolders(scheduled, scheduled, Path(folders["THIDUA_VAULT_BACKUP_DIR"]))
+
+    def check(self, settings: SiteSettings) -> None:  # noqa: ARG002 - any settings will do
+        self.folder.check_is_usable()
+
+    def closing_line(self, settings: SiteSettings) -> str | None:
+        return f"{LISTEN}={LOOPBACK}" if CERTIFICATE in settings.values else None
+
+    def write_settings(self, settings: SiteSettings) -> None:
+        if settings.text:
+            write_whole(self.settings_file, settings.text.encode())
+
+    @contextmanager
+    def asking_redis(self) -> Iterator[bool]:
+        if not self.stores.may_have_redis_data:
+            yield False
+            return
+        with self.locked(), self._redis():
+            yield True
+
+    @contextmanager
+    def locked(self) -> Iterator[None]:
+        with self.folder.lock_exclusively():
+            kill_orphans(self.folder.runtime_dir)
+            yield
+
+    def environment(self) -> Mapping[str, str]:
+        return service_environment(self.folder)
+
+    @contextmanager
+    def prepared(
+        self, install_keys: Callable[[Path], None], settings: SiteSettings
+    ) -> Iterator[Mapping[str, str]]:
+        self.write_settings(settings)
+        install_keys(self.secrets)
+        with self._redis():
+            yield service_environment(self.folder)
+
+    def finish(self, text: str | None, *, can_start: bool) -> None:  # noqa: ARG002 - the operator starts it
+        echo(text or concat(both("Khởi động", "Start the system"), f": {self.start}"))
+        (self.archive / RECOVERY_MARK).unlink(missing_ok=True)
+
+    def stop(self) -> None:
+        """Do nothing, because the lock proves that it is stopped."""
+
+    def ask_to_stop(self) -> OperatorNeededError:
+        stop = both("Dừng thidua serve", "Stop thidua serve")
+        return OperatorNeededError(concat(stop, " (systemd: sudo systemctl stop thidua)."))
+
+    def ask_to_start(self) -> OperatorNeededError:
+        return OperatorNeededError()
+
+    def replace_passwords(self) -> None:
+        """Do nothing, because every start makes a new one."""
+
+    @contextmanager
+    def running(self, checks: Iterable[Check]) -> Iterator[tuple[str, str]]:
+        with self._redis() as system:
+            repair_or_stop(self.stores, checks, note)
+            mode = {ACCESS: read_mode(self.home) or "members", f"{ACCESS}_FILE": ""}
+            system.environment = service_environment(self.folder) | mode
+            system.start()
+            yield system.url("door"), system.redis_url
+
+    def reload(self) -> None:
+        """Do nothing, because the operator's start reads the keys."""
+
+    def back_up(self) -> bool:
+        command = [str(Path(sys.executable).with_name("thidua")), "backups", "run"]
+        return subprocess.call(command, stdin=subprocess.DEVNULL, stdout=sys.stderr) == 0  # noqa: S603 - our own program
+
+    def describe_last_steps(self) -> Iterator[str]:
+        yield concat(
+            both("Khởi động", "Start the system"),
+            f": {self.start} (systemd: sudo systemctl start thidua)",
+        )
+
+    def _redis(self) -> AbstractContextManager[System]:
+        repair_or_stop(self.stores, [check_redis_files], note)
+        return deployment(self.folder, note)

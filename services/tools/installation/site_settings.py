@@ -1,0 +1,55 @@
+"""The text of an installation's settings file."""
+
+import io
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Final, Self
+
+from dotenv import dotenv_values
+
+from thidua.errors import RejectError
+from thidua.given_files import read_file
+from thidua.language import both, concat
+
+_CLOSING_COMMENT: Final = "# " + both(
+    "Sau khi khôi phục: xóa dòng sau để mở trang.",
+    "After the recovery: delete the next line to open the site.",
+)
+
+
+class SettingsFileError(RejectError):
+    """The settings cannot be used."""
+
+    remedy = both("Chưa ghi gì.", "Nothing was written.")
+
+    def __init__(self, path: object, fault: str) -> None:
+        super().__init__(concat(f"{path}: ", fault))
+
+
+@dataclass(frozen=True, slots=True)
+class SiteSettings:
+    """The ``text`` of a settings file, and the ``name`` by which the operator knows it, if there is one."""
+
+    name: str | None = None
+    text: str = ""
+
+    @classmethod
+    def read(cls, path: Path) -> Self:
+        try:
+            return cls(str(path), read_file(path).decode("utf-8-sig").replace("\r\n", "\n"))
+        except UnicodeDecodeError:
+            fault = both("phải lưu dạng UTF-8", "must be saved as UTF-8")
+            raise SettingsFileError(path, fault) from None
+
+    @property
+    def values(self) -> dict[str, str]:
+        values = dotenv_values(stream=io.StringIO(self.text), interpolate=False)
+        return {name: value for name, value in values.items() if value}
+
+    def closed_by(self, line: str | None) -> Self:
+        """Return the settings with a last *line* that keeps the site on loopback, or with ``None`` without such a line."""
+        before, comment, after = self.text.partition(f"{_CLOSING_COMMENT}\n")
+        text = before + after.partition("\n")[2] if comment else before
+        if line is not None:
+            text = f"{text.rstrip()}\n\n{_CLOSING_COMMENT}\n{line}\n"
+        return replace(self, text=text)
