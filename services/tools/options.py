@@ -100,6 +100,16 @@ PlainKeys = Annotated[
         ),
     ),
 ]
+SameDisk = Annotated[
+    bool,
+    typer.Option(
+        "--same-disk",
+        help=both(
+            "Chấp nhận thư mục trên cùng ổ đĩa với sổ, vì bạn tự chuyển nội dung ra khỏi máy.",
+            "Accept a folder on the log's own disk, because you take its contents off the machine yourself.",
+        ),
+    ),
+]
 
 
 def parse_place(place: str) -> str:

@@ -4,8 +4,10 @@ import json
 import os
 from datetime import datetime, timedelta
 
+import pytest
 from typer.testing import CliRunner
 
+from services.caretaker.backups.schedule import off_machine
 from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.schedule.backup_status import report_backups
@@ -18,6 +20,7 @@ class Machine:
     def __init__(self, root, home="home"):
         self.root, self.home, self.folder = root, root / home, root / "backups"
         self.now = datetime(2020, 11, 25, 15, tzinfo=LOCAL)
+        self.own_disk = []
         self.uptime = 0
         self.cpu_time = 0
         (self.home / "keys").mkdir(parents=True)
@@ -61,4 +64,11 @@ class Machine:
 
     def command(self, *arguments):
         environment = {"THIDUA_BACKUP_DIR": str(self.folder), "THIDUA_HOME": str(self.home)}
-        return CliRunner().invoke(app, list(map(str, arguments)), env=environment)
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(off_machine, "find_disks", self.find_disks)
+            return CliRunner().invoke(app, list(map(str, arguments)), env=environment)
+
+    def find_disks(self, path):
+        """Put the log on a disk of its own, with the folders in ``own_disk``. A test cannot mount one."""
+        is_own = any(path.is_relative_to(folder) for folder in (self.home, *self.own_disk))
+        return {"own" if is_own else "external"}

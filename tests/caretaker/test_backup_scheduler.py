@@ -482,7 +482,7 @@ def test_a_restored_machine_is_told_to_back_up_although_its_source_is_stored_els
     schedule = Schedule(
         log="", series="0000000a", tasks={"backup": TaskState(target="backups", since=now)}
     )
-    copies = SimpleNamespace(backup=SimpleNamespace(made=now), keys=None)
+    copies = SimpleNamespace(backup=SimpleNamespace(same_disk=False, made=now), keys=None)
 
     report = assess_backups(schedule, None, copies, "", timedelta(days=1), now)
 

@@ -16,7 +16,6 @@ from services.caretaker.backups.destination import (
 from services.caretaker.backups.mounts import Mount
 from services.caretaker.backups.schedule import off_machine
 from services.common.installation.suggestions import PLACE
-from services.tools.backing_up import folder_commands
 from tests.caretaker.simulated_machine import SimulatedMachine
 from tests.caretaker.status_lines import health_report
 
@@ -27,7 +26,7 @@ async def machine(tmp_path, monkeypatch):
     machine = SimulatedMachine(tmp_path)
     await machine.tasks_after()
     assert "backup-not-copied" in machine.report.warnings
-    monkeypatch.setattr(folder_commands, "check_other_disk", lambda *_: None)
+    monkeypatch.setattr(off_machine, "find_disks", machine.find_disks)
     assert machine.command("confirm-folder", "--place", "NAS tầng 2").exit_code == 0
     return machine
 
@@ -44,8 +43,10 @@ def mount(machine):
 
 def test_a_folder_on_the_disk_of_the_data_cannot_be_confirmed(tmp_path):
     machine = SimulatedMachine(tmp_path)
-    refused = machine.command("confirm-folder", "--place", "NAS")
+    machine.own_disk = [tmp_path]
+    refused = machine.command("confirm-folder", "--place", "NAS", "--host-folder", "/mnt/nas")
     assert (refused.exit_code, "same disk" in refused.output) == (1, True)
+    assert ("/mnt/nas: " in refused.output, str(tmp_path) in refused.output) == (True, False)
     assert not machine.folder.exists()
     assert "backup-not-copied" in machine.report.warnings
     assert machine.command("confirm-folder", "--place", PLACE).exit_code == 2

@@ -51,7 +51,14 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
             require(expected in output, output)
     with steps.step("a backup and its check, with the copy of the keys"):
         stack.operator(
-            "backup", "/backups/one", "--secrets", "/secrets", "--plain-keys", "--keys", "/keys/one"
+            "backup",
+            "/backups/one",
+            "--secrets",
+            "/secrets",
+            "--plain-keys",
+            "--same-disk",
+            "--keys",
+            "/keys/one",
         )
         checked = stack.operator("backup", "/backups/one", "--check", "--keys", "/keys/one")
         require("/keys/one" in checked and "!" not in checked, checked)

@@ -18,7 +18,12 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
         before = [entry(served.url, position) for position in range(1, last + 1)]
         succeeded(
             served.admin(
-                "backup", folder / "backups" / "one", "--plain-keys", "--keys", folder / "keys"
+                "backup",
+                folder / "backups" / "one",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                folder / "keys",
             )
         )
     with steps.step("restored into an empty compose stack") as words:
@@ -36,7 +41,14 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
     with steps.step("the stack records a new event and can be backed up") as words:
         words.append(f"position {served.register_unit('HGI', stack.pages_url)}")
         stack.operator(
-            "backup", "/backups/two", "--secrets", "/secrets", "--plain-keys", "--keys", "/keys/two"
+            "backup",
+            "/backups/two",
+            "--secrets",
+            "/secrets",
+            "--plain-keys",
+            "--same-disk",
+            "--keys",
+            "/keys/two",
         )
     with steps.step("the image refuses to download a server"):
         python = ("run", "--rm", "--no-deps", "--no-TTY", "--entrypoint", "python", "operator")

@@ -53,7 +53,9 @@ def _prove(clone: Checkout, steps: Steps, data: Path) -> None:
         clone.run(f"mkdir {usb} && echo '{PASSPHRASE}' > ../passphrase")
         for command in ("copy-keys", "confirm-copy"):
             admin = "THIDUA_KEYS_PASSPHRASE_FILE=../passphrase deploy/admin"
-            printed = clone.run(f"{admin} backups {command} {usb}/khoa --place 'Két sắt'")
+            printed = clone.run(
+                f"{admin} backups {command} {usb}/khoa --same-disk --place 'Két sắt'"
+            )
             require("RECORDED" in printed, printed)
     with steps.step("down -v and volume prune -a; an outdated image is refused; make up"):
         label = f"label=com.docker.compose.project={stack.project}"

@@ -113,6 +113,7 @@ def prove_lost_machine(stack: Stack, steps: Steps) -> None:
                 "--secrets",
                 "/secrets",
                 "--plain-keys",
+                "--same-disk",
                 "--keys",
                 "/keys/one",
             )

@@ -41,7 +41,7 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         usb = old.folder.with_name("usb")
         copy = find_command("backups copy-keys").strip().replace("$(date +%F)", "2026-11-25")
         old.run(
-            f"mkdir {usb} && {copy.replace('/mnt/usb', str(usb))} <<< '{PASSPHRASE}\n{PASSPHRASE}'"
+            f"mkdir {usb} && {copy.replace('/mnt/usb', str(usb))} --same-disk <<< '{PASSPHRASE}\n{PASSPHRASE}'"
         )
         old.run(find_command("deploy/admin backup /backups/"))
     with steps.step("the manual: restored on a new machine") as notes:

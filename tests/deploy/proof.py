@@ -196,7 +196,7 @@ def check_log(stack: Stack, scenario: Scenario, root: SigningKey, *, restored: i
 
 def check_restored(stack: Stack) -> str:
     """Check that a backup of the running system restores onto empty volumes with the same log, byte for byte."""
-    keys = ("--secrets", "/secrets", "--plain-keys", "--keys", "/keys/one")
+    keys = ("--secrets", "/secrets", "--plain-keys", "--same-disk", "--keys", "/keys/one")
     stack.operator("backup", "/backups/one", *keys)
     stack.operator("backup", "/backups/one", "--check")
     before, served = stack.entries(), _fingerprints(stack)

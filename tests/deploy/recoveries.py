@@ -85,9 +85,9 @@ def _read_entry(clone: Checkout) -> None:
 def _confirm_keys(clone: Checkout) -> None:
     typed = f" <<< '{PASSPHRASE}\n{PASSPHRASE}'"
     _run(clone, "mkdir /mnt/usb")
-    _run(clone, "deploy/admin backups copy-keys /mnt/usb/khoa-2026-11-25" + typed)
+    _run(clone, "deploy/admin backups copy-keys /mnt/usb/khoa-2026-11-25 --same-disk" + typed)
     require("copy-keys" in clone.run(STATUS), "the status asks for no copy")
-    _run(clone, find_command("confirm-copy /mnt/usb").strip() + typed)
+    _run(clone, find_command("confirm-copy /mnt/usb").strip() + " --same-disk" + typed)
     require("copy-keys" not in clone.run(STATUS), "the status still asks for a copy")
 
 

@@ -60,12 +60,16 @@ def _prove_one_command(stack: Stack, steps: Steps, usb: str) -> None:
     with steps.step("a log whose root key is only in an encrypted copy"):
         stack.up()
         register(stack, stack.root_key(), "LCA")
-        on_usb("deploy/admin backups copy-keys /mnt/usb/khoa-2026-11-25", PASSPHRASE, PASSPHRASE)
+        on_usb(
+            "deploy/admin backups copy-keys /mnt/usb/khoa-2026-11-25 --same-disk",
+            PASSPHRASE,
+            PASSPHRASE,
+        )
         stack.as_root("rm secrets/founding/keys/root.pem")
         on_usb(find_command("log invite --root-key"), PASSPHRASE)
     with steps.step("the manual: somebody left"):
         typed = (PASSPHRASE, "y", NEW_PASSPHRASE, NEW_PASSPHRASE)
-        printed = on_usb(find_command("deploy/admin replace-keys"), *typed)
+        printed = on_usb(find_command("deploy/admin replace-keys").strip() + " --same-disk", *typed)
         require("THE KEYS ARE REPLACED" in printed and "backups run" not in printed, printed)
         state = _state(stack)
         require(not any(state[name] for name in ("retire", "passwords", "invitations")), state)
@@ -100,7 +104,14 @@ def _prove(stack: Stack, steps: Steps, name_commit_point: str) -> None:
         root, first = stack.root_key(), _state(stack)["key_fingerprint"]
         register(stack, root, "LCA")
         stack.operator(
-            "backup", "/backups/one", "--secrets", "/secrets", "--plain-keys", "--keys", "/keys/one"
+            "backup",
+            "/backups/one",
+            "--secrets",
+            "/secrets",
+            "--plain-keys",
+            "--same-disk",
+            "--keys",
+            "/keys/one",
         )
         require("is running" in _refusal(stack, "log replace-keys --yes"), "it did not refuse")
     with steps.step("a new key and new passwords, step by step") as notes:

@@ -55,7 +55,7 @@ def test_a_command_runs_in_the_container_that_has_its_secrets(tmp_path, command,
         "backup /backups-old/one",
         "backup /backups/../var/tmp/one",
         "backup ../tmp/one",
-        "backup /backups/one --keys=/dev/shm/keys",
+        "restore /backups/one --keys=/dev/shm/keys",
         "doctor --out /var/tmp/doctor.zip",
         "vault backup /backups/vault",
     ],
@@ -80,6 +80,23 @@ def test_a_copy_of_the_keys_gets_the_hosts_folder_the_settings_and_the_passphras
         f"{tmp_path}/settings:/settings.env:ro",
         "THIDUA_CONFIGURATION=/settings.env",
     } <= set(calls[-1])
+
+
+def test_a_backup_writes_or_checks_its_keys_on_a_disk_of_the_host(tmp_path):
+    usb = tmp_path / "usb"
+    (usb / "old").mkdir(parents=True)
+    _, calls = admin(tmp_path, "backup", "/backups/one", "--keys", f"{usb}/new")
+    assert f"{usb}:{usb}:rw" in calls[-1]
+    _, calls = admin(tmp_path, "backup", "/backups/one", "--check", f"--keys={usb}/old")
+    assert f"{usb}/old:{usb}/old:ro" in calls[-1]
+
+
+def test_both_trials_of_the_backup_folder_get_its_name_on_the_host_and_the_override(tmp_path):
+    _, calls = admin(tmp_path, "backups", "confirm-folder", "--place", "NAS", "--same-disk")
+    trials = [call for call in calls if {"try-folder", "confirm-folder"} & set(call)]
+    assert [{"--same-disk", f"{tmp_path}/data/backups"} <= set(call) for call in trials] == [
+        True
+    ] * 2
 
 
 @pytest.mark.parametrize(

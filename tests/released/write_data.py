@@ -98,7 +98,11 @@ def system(folder: Path, target: Path) -> None:
         published(box)
         home = create_installation(box, folder / "home")
         done = home.backup(
-            folder / "backup" / "backup", "--plain-keys", "--keys", str(folder / "backup" / "keys")
+            folder / "backup" / "backup",
+            "--plain-keys",
+            "--same-disk",
+            "--keys",
+            str(folder / "backup" / "keys"),
         )
         if done.exit_code:
             raise SystemExit(done.output)

@@ -36,7 +36,14 @@ def record_installation(work: Path, target: Path) -> None:
         served.register_unit("LCA")
         _subscribe(served.data / "notifications")
         succeeded(
-            served.admin("backup", target / "backup", "--plain-keys", "--keys", target / "keys")
+            served.admin(
+                "backup",
+                target / "backup",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                target / "keys",
+            )
         )
         # A scheduled backup leaves out a settings file that seems to hold a password.
         settings = (served.data / "settings.env").read_text(encoding="utf-8")

@@ -79,9 +79,13 @@ def _confirm(machine):
     keys = machine.work / "keys"
     secrets = machine.served.data / "secrets"
     succeeded(
-        machine.as_operator("backups", "copy-keys", "--plain-keys", keys, "--secrets", secrets)
+        machine.as_operator(
+            "backups", "copy-keys", "--plain-keys", "--same-disk", keys, "--secrets", secrets
+        )
     )
-    succeeded(machine.as_operator("backups", "confirm-copy", keys, "--place", "Két sắt"))
+    succeeded(
+        machine.as_operator("backups", "confirm-copy", keys, "--same-disk", "--place", "Két sắt")
+    )
 
 
 def _back_up_and_rotate(machine):

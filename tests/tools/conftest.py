@@ -32,7 +32,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Played]:
         _store_evidence_file(house, player, folder)
         at_rest(door)
         last, keys = folder / "backups" / "last", folder / "keys"
-        done = house.backup(last, "--plain-keys", "--keys", str(keys))
+        done = house.backup(last, "--plain-keys", "--same-disk", "--keys", str(keys))
         assert done.exit_code == 0, done.output
         yield Played(house, during.made, last, keys, player)
         door.close()

@@ -1,4 +1,4 @@
-"""The mount that holds a folder, as Linux lists it."""
+"""The mount and the disks that hold a folder, as Linux lists them."""
 
 import os
 import re
@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Final
 
 MOUNT_TABLE: Final = Path("/proc/self/mountinfo")
+DEVICES: Final = Path("/sys/dev/block")
 SMB: Final = frozenset({"cifs", "smb3"})
 NFS: Final = frozenset({"nfs", "nfs4"})
 _NETWORK_TYPES: Final = SMB | NFS | {"ceph", "fuse.glusterfs", "fuse.sshfs"}
@@ -35,6 +36,32 @@ def find_mount(folder: Path) -> Mount | None:
     around = [mount for mount in map(_parse_mount, lines) if path.is_relative_to(mount.point)]
     # Of several mounts at one point, the last hides the others.
     return max(reversed(around), key=lambda mount: len(mount.point.parts), default=None)
+
+
+def find_disks(path: Path) -> set[str]:
+    """Return the numbers of the disks under an existing *path*, or else that of its file system, such as a share."""
+    device = path.stat().st_dev
+    number = f"{os.major(device)}:{os.minor(device)}"
+    if (DEVICES / number).exists():
+        return _find_disks_under(DEVICES / number)
+    # Each subvolume of Btrfs has a number of its own, which belongs to no device.
+    if (mount := find_mount(path)) is not None and mount.kind == "btrfs":
+        name = Path(mount.source).resolve().name
+        for node in DEVICES.glob("*"):
+            if node.resolve().name == name:
+                return _find_disks_under(node)
+        return {mount.source}
+    return {number}
+
+
+def _find_disks_under(node: Path) -> set[str]:
+    """Follow a partition to its disk, and a logical, encrypted or RAID volume to its members."""
+    node = node.resolve()
+    if (node / "partition").exists():
+        return _find_disks_under(node.parent)
+    if members := list(node.glob("slaves/*")):
+        return {disk for member in members for disk in _find_disks_under(member)}
+    return {(node / "dev").read_text(encoding="ascii").strip()}
 
 
 def _parse_mount(line: str) -> Mount:

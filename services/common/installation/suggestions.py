@@ -21,7 +21,7 @@ _COMPOSE_ADMIN: Final = "deploy/admin"
 
 class Suggestion(Enum):
     """
-    A command for the operator: its arguments to ``thidua``, and those under Compose if its paths differ.
+    A command for the operator: its arguments to ``thidua``.
 
     ``{folder}`` and ``{place}`` are filled in, each as one word.
     """
@@ -30,21 +30,12 @@ class Suggestion(Enum):
     INVITE = "log invite"
     RUN_BACKUPS = "backups run"
     COPY_KEYS = "backups copy-keys {folder} --place {place}"
-    CONFIRM_KEYS = "backups confirm-copy {folder} --place {place}"
-    # Under Compose the original's path is known, so it is checked in place of the copy.
-    CONFIRM_BACKUP = (
-        f"backups confirm-copy {FOLDER} --place {{place}}",
-        "backups confirm-copy {folder} --place {place}",
-    )
+    CONFIRM_COPY = "backups confirm-copy {folder} --place {place}"
     LIST_PARKED = "parked list --from-database"
     REMOVE_STRAYS = "log remove-strays --yes"
     SHOW_DELIVERIES = "notifications status"
     TEST_ALERTS = "alerts test"
     SHOW_FINDING = "alerts acknowledge"
-
-    def __init__(self, arguments: str, compose_arguments: str | None = None) -> None:
-        self.arguments = arguments
-        self.compose_arguments = compose_arguments or arguments
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,10 +66,8 @@ class Installation:
     def command(self, suggestion: Suggestion, folder: str = FOLDER) -> str:
         """Return the line to paste into a shell. Under Compose it runs in the folder that contains ``deploy``."""
         prefix = [self.program]
-        template = suggestion.arguments
         if self.is_compose:
             prefix = [_COMPOSE_ADMIN]
-            template = suggestion.compose_arguments
         elif self.data is not None:
             prefix += ["admin", "--data", self.data]
         elif suggestion is Suggestion.LIST_PARKED and self.pages_url is not None:
@@ -86,7 +75,7 @@ class Installation:
             return shlex.join([*prefix, "parked", "list", "--reporting", self.pages_url])
 
         def line(place: str) -> str:
-            words = [word.format(folder=folder, place=place) for word in template.split()]
+            words = [word.format(folder=folder, place=place) for word in suggestion.value.split()]
             return shlex.join([*prefix, *words])
 
         return Message(*map(line, PLACE_WORDINGS))

@@ -19,6 +19,7 @@ from services.caretaker.backups.create import (
 )
 from services.caretaker.backups.destination import check_manual_target
 from services.caretaker.backups.marker import record_backup, record_verification
+from services.caretaker.backups.schedule.off_machine import check_other_disk
 from services.caretaker.backups.settings import BackupSettings
 from services.caretaker.backups.verified_log import load_trust_policy
 from services.caretaker.backups.writing import back_up_from_settings
@@ -43,6 +44,7 @@ from services.tools.options import (
     PlainKeys,
     PolicyFile,
     RedisUrl,
+    SameDisk,
     Target,
 )
 from thidua.cli.answers import AsJson, show
@@ -73,8 +75,8 @@ _FORMER_KEY = both(
     khác. --check kiểm tra bản sao lưu và khóa như khi khôi phục, không ghi gì vào sổ.
     """,
     examples=[
-        "thidua admin --data thidua-data backup backup-1 --keys keys-1",
-        "thidua admin --data thidua-data backup backup-1 --keys keys-1 --check",
+        "thidua admin --data thidua-data backup backup-1 --keys /mnt/usb/keys-1",
+        "thidua admin --data thidua-data backup backup-1 --keys /mnt/usb/keys-1 --check",
     ],
 )
 def backup(
@@ -120,6 +122,7 @@ def backup(
         ),
     ] = None,
     is_plain: PlainKeys = False,
+    same_disk: SameDisk = False,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
     database_url: DatabaseUrl = None,
@@ -180,6 +183,7 @@ def backup(
                 is_plain=is_plain,
             )
             try:
+                check_other_disk(keys, (home, settings.archive_dir), same_disk=same_disk)
                 with copy as (_, keys_manifest):
                     pass
             except RejectError:

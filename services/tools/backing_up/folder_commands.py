@@ -19,13 +19,15 @@ from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.reaching import reach
 from services.common.installation.suggestions import operator_command
 from services.tools.backing_up.folder_trial import try_folder
-from services.tools.options import HOME, Home, parse_place
+from services.tools.options import HOME, Home, SameDisk, parse_place
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.language import both, concat, labelled
 
 TRIAL_SECONDS: Final = 60.0
+_HostFolder = Annotated[Path | None, typer.Option(hidden=True)]
+"""The backup folder as the operator has named it, which a container has under another path."""
 _EARLIER_BACKUPS_ELSEWHERE: Final = both(
     "Lưu ý: thư mục này chưa có bản sao lưu nào; hãy chạy backups run. Các bản trước ở nơi khác, nếu còn, sẽ không tự hết hạn; hãy xóa sau 30 ngày.",
     "Warning: this folder has no backup; run backups run. Earlier ones that remain elsewhere will not expire, so delete them after 30 days.",
@@ -51,6 +53,9 @@ def confirm_folder(
         ),
     ],
     home: Home = HOME,
+    *,
+    same_disk: SameDisk = False,
+    host_folder: _HostFolder = None,
 ) -> None:
     """
     Record that the scheduled backups go to other hardware.
@@ -65,7 +70,7 @@ def confirm_folder(
         GenesisRecord.read(home)
 
         def confirm() -> tuple[bool, Mount | None]:
-            can_share = _try_mount(settings, home)
+            can_share = _try_mount(settings, home, host_folder, same_disk=same_disk)
             if is_confirmed(home) and not BackupFolder(folder).names():
                 note(_EARLIER_BACKUPS_ELSEWHERE)
             confirm_mount(home, folder, place)
@@ -73,7 +78,7 @@ def confirm_folder(
 
         can_share, mount = reach(folder, confirm, TRIAL_SECONDS)
     echo(both("ĐÃ GHI NHẬN", "RECORDED"))
-    echo(labelled(both("sao lưu", "backup"), 18, f"{folder}: {place}"))
+    echo(labelled(both("sao lưu", "backup"), 18, f"{host_folder or folder}: {place}"))
     found = "?" if mount is None else f"{mount.source} ({mount.kind})"
     echo(labelled(both("ổ", "mount"), 18, found))
     if mount is None or not mount.is_network_share:
@@ -99,17 +104,27 @@ def confirm_folder(
 
 # Under Compose, the caretaker is another user than the operator, so it tries the folder too.
 @command_help("Ghi thử vào thư mục sao lưu, không ghi nhận gì.")
-def try_as_caretaker(home: Home = HOME) -> None:
+def try_as_caretaker(
+    home: Home = HOME, *, same_disk: SameDisk = False, host_folder: _HostFolder = None
+) -> None:
     """Try the backup folder without confirming it."""
     with exit_on_error():
         settings = BackupScheduleSettings.from_environment()
-        reach(settings.require_backup_dir(), lambda: _try_mount(settings, home), TRIAL_SECONDS)
+        reach(
+            settings.require_backup_dir(),
+            lambda: _try_mount(settings, home, host_folder, same_disk=same_disk),
+            TRIAL_SECONDS,
+        )
 
 
-def _try_mount(settings: BackupScheduleSettings, home: Path) -> bool:
+def _try_mount(
+    settings: BackupScheduleSettings, home: Path, host_folder: Path | None, *, same_disk: bool
+) -> bool:
     """Raise an error unless the backup folder may be confirmed; return whether its backups can share files."""
     folder = settings.require_backup_dir()
-    check_other_disk(folder, filter(None, (home, settings.archive_dir)))
+    check_other_disk(
+        folder, (home, settings.archive_dir), same_disk=same_disk, shown_as=host_folder
+    )
     can_share = try_folder(folder, settings.backup_reserve)
     check_owner(home, folder)
     return can_share

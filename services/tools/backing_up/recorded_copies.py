@@ -25,6 +25,7 @@ from services.caretaker.backups.schedule.backup_state import (
     read_record,
     write_record,
 )
+from services.caretaker.backups.schedule.off_machine import check_other_disk
 from services.common.installation.home_folder import RECORD
 from services.common.installation.key_digests import (
     commit_point_file,
@@ -55,13 +56,21 @@ class CopyRejectedError(RejectError):
         super().__init__(concat(f"{folder}: ", reason))
 
 
-def record_copy(plain: Path, home: Path, place: str, *, shown_as: Path) -> Copies:
+def check_copy_place(folder: Path, home: Path, *, same_disk: bool) -> bool:
+    """Apply :func:`check_other_disk` to the *folder* of a copy, for this process's installation."""
+    archive = BackupScheduleSettings.from_environment().archive_dir
+    return check_other_disk(folder, (home, archive), same_disk=same_disk)
+
+
+def record_copy(plain: Path, home: Path, place: str, *, shown_as: Path, same_disk: bool) -> Copies:
     """Check a backup or a plain copy of the keys, record its *place*, and return all that is recorded."""
     path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
     require_folder(home, path.parent)
     identifier = log_identifier(home) or ""
     copies = read_record(Copies, path, identifier) or Copies(log=identifier)
     copy = _check_copy(plain, home, identifier, place, shown_as=shown_as)
+    is_on_same_disk = check_copy_place(shown_as, home, same_disk=same_disk)
+    copy = copy.model_copy(update={"same_disk": is_on_same_disk})
     if isinstance(copy, KeysCopy):
         copies = copies.model_copy(update={"keys": copy})
     elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():

@@ -42,9 +42,13 @@ from services.tools.backing_up.folder_commands import (
     try_as_caretaker,
     withdraw_folder,
 )
-from services.tools.backing_up.recorded_copies import CopyRejectedError, record_copy
+from services.tools.backing_up.recorded_copies import (
+    CopyRejectedError,
+    check_copy_place,
+    record_copy,
+)
 from services.tools.installation.key_files.root_key import warn_if_copy_lacks_root_key
-from services.tools.options import HOME, Home, PlainKeys, parse_place
+from services.tools.options import HOME, Home, PlainKeys, SameDisk, parse_place
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
@@ -264,6 +268,7 @@ def copy_keys(
         Path | None, typer.Option(hidden=True, envvar="THIDUA_CONFIGURATION")
     ] = None,
     is_plain: PlainKeys = False,
+    same_disk: SameDisk = False,
     _encrypt: Annotated[bool, typer.Option("--encrypt", hidden=True)] = False,
 ) -> None:
     """Write an encrypted copy of the keys and settings."""
@@ -274,6 +279,7 @@ def copy_keys(
             if other is not None:
                 check_folders_separate(other, folder)
         origin = GenesisRecord.read(home).origin
+        check_copy_place(folder, home, same_disk=same_disk)
         with write_keys_copy(
             secrets or home, folder, origin, settings=settings, is_plain=is_plain
         ) as (plain, manifest):
@@ -286,13 +292,15 @@ def copy_keys(
                     )
                 )
             if place is not None:
-                _print_copies(record_copy(plain, home, place, shown_as=folder))
+                _print_copies(record_copy(plain, home, place, shown_as=folder, same_disk=same_disk))
                 return
     warn_if_copy_lacks_root_key(file.path for file in manifest.files)
     installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
-    confirm = installation.command(Suggestion.CONFIRM_KEYS, str(folder.absolute()))
+    confirm = installation.command(Suggestion.CONFIRM_COPY, str(folder.absolute()))
     if not installation.is_compose and installation.data is None:
         confirm += f" --home {shlex.quote(str(home))}"
+    if same_disk:
+        confirm += " --same-disk"
     advice = both(
         "Hãy cất ở ngoài máy này rồi ghi nhận nơi cất",
         "store it off this machine, then record where",
@@ -311,7 +319,7 @@ def copy_keys(
     """
     Ghi nhận đã cất bản sao lưu hoặc khóa ở ngoài máy.
 
-    Thư mục được đối chiếu với bản kê của nó. Nơi cất là do bạn khai, lệnh không kiểm tra được. Bản sao khóa
+    Thư mục được đối chiếu với bản kê của nó. Thư mục không được ở cùng ổ đĩa với sổ; nơi cất là do bạn khai. Bản sao khóa
     có mã hóa sẽ được giải mã để chắc rằng bạn biết câu mật khẩu.
     """
 )
@@ -320,8 +328,8 @@ def confirm_copy(
         Path,
         typer.Argument(
             help=both(
-                "Bản chép của bản sao lưu hoặc của khóa, hoặc thư mục đã được chép.",
-                "The copy of a backup or of the keys, or the folder that was copied.",
+                "Bản chép của bản sao lưu sổ, bản sao lưu kho dữ liệu cá nhân, hoặc của khóa.",
+                "The copy of a backup of the log or the vault, or of the keys.",
             )
         ),
     ],
@@ -335,11 +343,13 @@ def confirm_copy(
         ),
     ],
     home: Home = HOME,
+    *,
+    same_disk: SameDisk = False,
 ) -> None:
     """
     Record that a backup or the keys are stored elsewhere.
 
-    The folder is checked against its manifest. Where it is stored cannot be checked: that is your statement.
+    The folder is checked against its manifest. It must not be on the log's own disk; where you then store it is your statement.
     An encrypted copy of the keys is decrypted, which proves that you know its passphrase.
     """
     _refuse_placeholder(folder)
@@ -355,7 +365,7 @@ def confirm_copy(
                 ),
             )
         with open_keys_copy(folder) as plain:
-            _print_copies(record_copy(plain, home, place, shown_as=folder))
+            _print_copies(record_copy(plain, home, place, shown_as=folder, same_disk=same_disk))
 
 
 def _print_copies(copies: Copies) -> None:

@@ -36,7 +36,11 @@ def invite_unit(served, unit):
 def move(served, target):
     """Back a site up, stop it, and restore it as *target*, which has another address."""
     backup = served.folder / "backup"
-    succeeded(served.admin("backup", backup, "--plain-keys", "--keys", served.folder / "keys"))
+    succeeded(
+        served.admin(
+            "backup", backup, "--plain-keys", "--same-disk", "--keys", served.folder / "keys"
+        )
+    )
     served.kill_all()
     shutil.copytree(served.folder / "keys", target.data / "secrets")
     succeeded(target.admin("restore", backup, "--reason", "Máy chủ hỏng"))

@@ -162,7 +162,9 @@ def test_an_existing_target_is_refused_and_nothing_in_it_is_touched(
     done = played.house.backup(there)
     assert (done.exit_code, list(there.iterdir())) == (1, [])
     assert "exists already" in done.output
-    done = played.house.backup(played.last, "--plain-keys", "--keys", str(tmp_path / "keys"))
+    done = played.house.backup(
+        played.last, "--plain-keys", "--same-disk", "--keys", str(tmp_path / "keys")
+    )
     assert (done.exit_code, (tmp_path / "keys").exists()) == (1, False)
     done = played.house.backup(tmp_path / "new", "--keys", str(there))
     assert (done.exit_code, (tmp_path / "new").exists()) == (1, False)
@@ -173,7 +175,9 @@ def test_keys_are_never_written_into_the_backup_nor_the_backup_among_them(
     played: Played, tmp_path: Path
 ) -> None:
     for keys in (tmp_path / "new" / "keys", tmp_path / "new"):
-        done = played.house.backup(tmp_path / "new", "--plain-keys", "--keys", str(keys))
+        done = played.house.backup(
+            tmp_path / "new", "--plain-keys", "--same-disk", "--keys", str(keys)
+        )
         assert (done.exit_code, "outside the backup" in done.output) == (1, True)
     assert not (tmp_path / "new").exists()
     check_folders_separate(tmp_path / "one", tmp_path / "other")
@@ -438,8 +442,11 @@ def test_backup_and_restore_answer_and_refuse_in_the_chosen_language(
 ) -> None:
     monkeypatch.setenv("THIDUA_LANGUAGE", language)
     folder = tmp_path / "backup"
-    keys = ("--keys", str(tmp_path / "keys"))
-    results = [played.house.backup(folder, "--plain-keys", *keys), played.house.backup(folder)]
+    keys = ("--same-disk", "--keys", str(tmp_path / "keys"))
+    results = [
+        played.house.backup(folder, "--plain-keys", "--same-disk", *keys),
+        played.house.backup(folder),
+    ]
     assert "khóa: cất riêng / keys: kept apart" in read_manifest(folder).absent
     (tmp_path / "new").mkdir()
     with own_redis() as redis:
@@ -452,7 +459,7 @@ def test_backup_and_restore_answer_and_refuse_in_the_chosen_language(
 
 
 def test_without_a_passphrase_the_backup_is_made_and_the_command_fails(played, tmp_path):
-    done = played.house.backup(tmp_path / "new", "--keys", str(tmp_path / "keys"))
+    done = played.house.backup(tmp_path / "new", "--same-disk", "--keys", str(tmp_path / "keys"))
 
     assert (done.exit_code, "THIDUA_KEYS_PASSPHRASE_FILE" in done.output) == (1, True)
     assert not (tmp_path / "keys").exists()

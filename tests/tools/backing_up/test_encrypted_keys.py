@@ -21,8 +21,8 @@ pytestmark = pytest.mark.slow
 
 PASSPHRASE = "ruộng bậc thang mùa nước đổ ải"
 KEY = b"the private key"
-COPY = ("copy-keys", "usb")
-CONFIRM = ("confirm-copy", "usb", "--place", "Két sắt")
+COPY = ("copy-keys", "usb", "--same-disk")
+CONFIRM = ("confirm-copy", "usb", "--same-disk", "--place", "Két sắt")
 
 
 @pytest.fixture

@@ -87,7 +87,12 @@ def lost(tmp_path_factory, s3_endpoint):
         upload(box, player, FILES[0], folder)
         at_rest(door)
         result = house.backup(
-            folder / "backup", "--plain-keys", "--keys", str(folder / "keys"), "--json"
+            folder / "backup",
+            "--plain-keys",
+            "--same-disk",
+            "--keys",
+            str(folder / "keys"),
+            "--json",
         )
         assert result.exit_code == 0, result.output
         assert json.loads(result.stdout)["evidence"] == 1

@@ -18,9 +18,11 @@ from thidua.language import both, concat
 lazy from services.caretaker.backups.retention import BackupName
 lazy from services.caretaker.backups.schedule.backup_state import (
     AnyTask,
+    BackupCopy,
     Copies,
     EvidenceGaps,
     Failure,
+    KeysCopy,
     Schedule,
     Task,
     TaskState,
@@ -180,11 +182,23 @@ def assess_backups(
         )
     if warning := keys_copy_warning(copies, key_digests, installation):
         warnings[KEYS_NOT_COPIED] = warning
+    warnings |= _warn_of_same_disk(copies.keys, None if is_folder_elsewhere else copies.backup)
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
     hours = None if saved is None or saved > now else (now - saved) / HOUR
     return BackupReport(
         latest=latest, is_abandoned=is_abandoned, hours=hours, problems=problems, warnings=warnings
     )
+
+
+def _warn_of_same_disk(*copies: BackupCopy | KeysCopy | None) -> dict[str, str]:
+    places = dict.fromkeys(copy.place for copy in copies if copy is not None and copy.same_disk)
+    if not places:
+        return {}
+    text = both(
+        "có bản sao được ghi nhận khi còn nằm trên ổ đĩa của sổ (--same-disk); hãy kiểm tra bản đó đã được chuyển đến",
+        "a copy was recorded while it lay on the log's own disk (--same-disk); check that it has reached",
+    )
+    return {"copy-on-same-disk": concat(text, f": {'; '.join(places)}")}
 
 
 def warn_of_retention(
@@ -304,7 +318,7 @@ def _backup_copy_warning(
                 ),
                 ":",
             ),
-            installation.command(Suggestion.CONFIRM_BACKUP, str(backup)),
+            installation.command(Suggestion.CONFIRM_COPY),
         )
     return (
         with_commands(concat(text, "; ", both("sao lưu trước", "back up first"), ":"), run)
@@ -345,5 +359,5 @@ def keys_copy_warning(copies: Copies, key_digests: str, installation: Installati
             ":",
         ),
         installation.command(Suggestion.COPY_KEYS),
-        installation.command(Suggestion.CONFIRM_KEYS),
+        installation.command(Suggestion.CONFIRM_COPY),
     )

@@ -124,6 +124,8 @@ class BackupCopy(_Record):
     made: AwareDatetime
     place: str
     end: LogEnd | None = None
+    same_disk: bool = False
+    """Whether the folder that was checked lay on the log's own disk."""
 
 
 class KeysCopy(_Record):
@@ -138,6 +140,7 @@ class KeysCopy(_Record):
     place: str
     commit_point: str | None = None
     secrets: frozenset[str] = frozenset()
+    same_disk: bool = False
 
     def names_former_commit_point(self, current: set[str]) -> bool:
         """

@@ -24,6 +24,7 @@ from services.caretaker.backups.schedule.backup_state import (
     read_record,
 )
 from services.caretaker.backups.schedule.extra_rules import last_duration, pause_after_backup
+from services.caretaker.backups.schedule.off_machine import is_on_same_disk
 from services.caretaker.backups.schedule.uncopied import last_copied_position, last_copy_time
 from services.caretaker.health.backup_marker import as_checked
 from services.caretaker.health.backup_report import (
@@ -163,6 +164,12 @@ def _read_report(
             "entries have been only on this machine for over an hour, because no extra backup has left it",
         )
     warnings = report.warnings | _read_retention_warnings(scheduler, schedule, now)
+    data_folders = (settings.home, settings.archive_dir)
+    if is_folder_elsewhere and folder is not None and is_on_same_disk(folder, data_folders):
+        warnings["folder-on-same-disk"] = both(
+            "thư mục sao lưu nằm trên ổ đĩa của sổ (--same-disk); hãy kiểm tra thư mục vẫn được chép ra ngoài máy",
+            "the backup folder is on the log's own disk (--same-disk); check that it is still copied off this machine",
+        )
     if report.latest is None and (remaining := _find_newest_backup(scheduler, schedule, now)):
         warnings.pop("no-backup-yet", None)
         warnings[LATEST_GONE] = both(

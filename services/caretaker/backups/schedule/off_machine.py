@@ -1,4 +1,4 @@
-"""The operator's confirmation that the folder of the scheduled backups is a mount of other hardware."""
+"""Whether a folder is on other hardware, and the operator's confirmation that the scheduled backups' folder is."""
 
 import json
 import secrets
@@ -9,7 +9,7 @@ from typing import Final
 
 from services.caretaker.backups.atomic_folder import set_mode
 from services.caretaker.backups.destination import MOUNT_MARKER, is_confirmed, log_identifier
-from services.caretaker.backups.mounts import find_mount
+from services.caretaker.backups.mounts import find_disks, find_mount
 from services.common.installation.founding_record import FOLDER_CONFIRMATION
 from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
@@ -20,28 +20,45 @@ READABLE: Final = 0o644
 
 
 class SameDiskError(RejectError):
-    """The backup folder is on the file system of the data, so it is no mount of other hardware."""
+    """The place of a copy is on the log's own disk, so that both would be lost together."""
 
     remedy = both(
-        "Chưa ghi nhận gì. Hãy gắn ổ của thiết bị khác, đặt THIDUA_BACKUPS (Compose) hoặc THIDUA_BACKUP_DIR vào đó, rồi khởi động lại.",
-        "Nothing was recorded. Mount the other device, set THIDUA_BACKUPS (Compose) or THIDUA_BACKUP_DIR to a folder on it, and restart.",
+        "Hãy gắn ổ đĩa ngoài hoặc NAS, rồi nêu một thư mục trên đó. Nếu bạn sẽ tự chuyển bản sao ra khỏi máy này, thêm --same-disk.",
+        "Mount the external disk or the NAS, and name a folder on it. If you take the copy off this machine yourself, add --same-disk.",
     )
 
-    def __init__(self, folder: Path, data: Path) -> None:
-        super().__init__(
-            concat(
-                f"{folder}: ",
-                both(f"nằm trên cùng ổ đĩa với {data}", f"is on the same disk as {data}"),
-            )
+    def __init__(self, folder: Path) -> None:
+        fault = both(
+            "nằm trên cùng ổ đĩa với sổ, nên sẽ mất cùng sổ",
+            "is on the same disk as the log, and would be lost with it",
         )
+        super().__init__(concat(f"{folder}: ", fault))
 
 
-def check_other_disk(folder: Path, data_folders: Iterable[Path]) -> None:
-    """Raise :class:`SameDiskError` if *folder*, once created, shares its file system with one of the *data_folders*."""
-    existing = next(path for path in (folder, *folder.absolute().parents) if exists(path))
-    for data in data_folders:
-        if exists(data) and data.stat().st_dev == existing.stat().st_dev:
-            raise SameDiskError(folder, data)
+def is_on_same_disk(folder: Path, data_folders: Iterable[Path | None]) -> bool:
+    """Return whether *folder*, once created, shares a disk with one of the *data_folders* that exist."""
+    resolved = folder.resolve()
+    disks = find_disks(next(path for path in (resolved, *resolved.parents) if exists(path)))
+    return any(data and exists(data) and disks & find_disks(data) for data in data_folders)
+
+
+def check_other_disk(
+    folder: Path,
+    data_folders: Iterable[Path | None],
+    *,
+    same_disk: bool = False,
+    shown_as: Path | None = None,
+) -> bool:
+    """
+    Raise :class:`SameDiskError` if *folder* is on the log's disk, unless the operator has allowed the *same_disk*.
+
+    Return whether it is. *shown_as* is the operator's name for a folder that a container knows under another.
+    """
+    if not is_on_same_disk(folder, data_folders):
+        return False
+    if not same_disk:
+        raise SameDiskError(shown_as or folder)
+    return True
 
 
 def confirm_mount(home: Path, folder: Path, place: str) -> None:

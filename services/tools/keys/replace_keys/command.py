@@ -12,6 +12,7 @@ from services.caretaker.backups.destination import require_folder
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
+from services.tools.backing_up.recorded_copies import check_copy_place
 from services.tools.installation.compose import ComposeInstallation
 from services.tools.installation.key_files.encrypted_copy import (
     ENCRYPTED_KEYS,
@@ -36,7 +37,7 @@ from services.tools.keys.replace_keys import steps
 from services.tools.keys.replace_keys.progress import Progress, Stage
 from services.tools.keys.replace_keys.signing_keys import fetch_root_keys
 from services.tools.keys.replace_keys.wording import describe_plan, describe_result
-from services.tools.options import DEFAULT_DATA, Data, parse_place
+from services.tools.options import DEFAULT_DATA, Data, SameDisk, parse_place
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
@@ -80,6 +81,7 @@ def replace_keys(
         str, typer.Option(help=both("Nơi sẽ cất bản sao.", "Where the copy will be stored."))
     ],
     root_key: RootKey = None,
+    same_disk: SameDisk = False,
     yes: Annotated[
         bool,
         typer.Option("--yes", help=both("Không hỏi xác nhận.", "Do not ask for confirmation.")),
@@ -116,6 +118,7 @@ def replace_keys(
         try:
             with system.locked():
                 os.environ.update(system.environment())  # noqa: TID251 - points this process at the installation
+                check_copy_place(folder, system.home, same_disk=same_disk)
                 _replace(system, folder, place, root_key, yes=yes)
         except FolderInUseError:
             raise system.ask_to_stop() from None

@@ -99,4 +99,5 @@ def _copy_keys(home: Path, origin: str, copy: NewCopy) -> None:
             home.parent, copy.folder, origin, Path(settings) if settings else None, copy.passphrase
         )
     with open_keys_copy(copy.folder, copy.passphrase) as plain:
-        record_copy(plain, home, copy.place, shown_as=copy.folder)
+        # The command has checked the disk before it changed anything.
+        record_copy(plain, home, copy.place, shown_as=copy.folder, same_disk=True)

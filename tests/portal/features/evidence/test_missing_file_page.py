@@ -78,7 +78,14 @@ def test_a_file_that_a_restore_lost_is_named_until_its_unit_uploads_it_again(
         cycle, unit = open_year(served)
         root = root_publisher(served).key.verifying_key.spki
         succeeded(
-            served.admin("backup", tmp_path / "backup", "--plain-keys", "--keys", tmp_path / "keys")
+            served.admin(
+                "backup",
+                tmp_path / "backup",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                tmp_path / "keys",
+            )
         )
         store = EvidenceClient(served.url, ORIGIN, KID, unit.key)
         sha256 = store.put(file, unit="LCA", subject=cycle)["hash"]
@@ -139,7 +146,14 @@ def test_the_desk_resends_a_lost_report_only_once_its_year_is_back(tmp_path, pag
         cycle = f"{AUTHORITY}/TB/{LAST_YEAR - 1}"
         root = root_publisher(served).key.verifying_key.spki
         succeeded(
-            served.admin("backup", tmp_path / "backup", "--plain-keys", "--keys", tmp_path / "keys")
+            served.admin(
+                "backup",
+                tmp_path / "backup",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                tmp_path / "keys",
+            )
         )
         record(served.url, root_publisher(served), "cycle-opened.v1", {}, cycle)
         desk = f"{served.url}/ban-lam-viec/LCA"

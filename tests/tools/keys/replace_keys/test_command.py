@@ -49,7 +49,15 @@ def original(tmp_path_factory):
         record(served.url, root, "read-token-issued.v1", token)
         invitation = link.to_invitation_for(root.origin, "/units/CBG").model_dump(mode="json")
         served.wait_until_verifiable(record(served.url, root, "invitation-issued.v1", invitation))
-        copy = ("admin", "--data", served.data, "backups", "copy-keys", folder / "old")
+        copy = (
+            "admin",
+            "--data",
+            served.data,
+            "backups",
+            "copy-keys",
+            "--same-disk",
+            folder / "old",
+        )
         succeeded(thidua(*copy, typed=f"{OLD}\n" * 2))
         running = served.admin("replace-keys", folder / "new", "--place", "Két sắt", "--yes")
         assert (running.returncode, "Stop thidua serve" in running.stderr) == (1, True)
@@ -65,6 +73,7 @@ def site(original, tmp_path):
         shutil.copytree(original.data, served.data)
         served.command = (
             "replace-keys",
+            "--same-disk",
             tmp_path / "new",
             "--place",
             "Két sắt",

@@ -99,8 +99,18 @@ def lost(tmp_path_factory):
             succeeded(served.admin("backup", folder / "nas" / name))
         last = entry(served.url, ends[NEWEST])
         succeeded(served.admin("vault", "backup", folder / "vault"))
-        succeeded(served.admin("backups", "copy-keys", "--plain-keys", folder / "plain"))
-        copy = ("admin", "--data", served.data, "backups", "copy-keys", folder / "encrypted")
+        succeeded(
+            served.admin("backups", "copy-keys", "--plain-keys", "--same-disk", folder / "plain")
+        )
+        copy = (
+            "admin",
+            "--data",
+            served.data,
+            "backups",
+            "copy-keys",
+            "--same-disk",
+            folder / "encrypted",
+        )
         succeeded(thidua(*copy, "--encrypt", typed=f"{PASSPHRASE}\n" * 2))
     ahead = {"made": "2999-01-04T19:00:00.000Z"}
     rewrite_manifest(folder / "nas" / FUTURE, lambda document: document.update(ahead))
@@ -653,7 +663,14 @@ def test_neither_outdated_keys_nor_a_former_keys_backup_pass_with_yes(lost, new)
         succeeded(recover(old, new.nas, "--yes"))
         succeeded(old.admin("log", "replace-keys", "--yes"))
         succeeded(
-            old.admin("backup", new.folder / "later" / "one", "--plain-keys", "--keys", newer)
+            old.admin(
+                "backup",
+                new.folder / "later" / "one",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                newer,
+            )
         )
     shutil.copytree(new.nas / NEWEST, new.folder / "later" / NEWEST)
 

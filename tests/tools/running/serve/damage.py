@@ -79,7 +79,9 @@ class Original:
             with _vault(served) as vault:
                 vault.put(row("LCA"))
             succeeded(served.admin("backups", "run"))
-            succeeded(served.admin("backups", "copy-keys", "--plain-keys", folder / "keys"))
+            succeeded(
+                served.admin("backups", "copy-keys", "--plain-keys", "--same-disk", folder / "keys")
+            )
             entries = _record_and_seal(served)
             if awaits_self_check:
                 for name in ("checks.json", "table-check.json"):

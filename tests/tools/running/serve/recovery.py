@@ -60,7 +60,7 @@ def recovered(served, publisher=None, failing=()):
     folder = Path(tempfile.mkdtemp(prefix="recovery-", dir=served.folder))
     backup, keys = folder / "backup", folder / "keys"
     last = record_new_unit(served.url, publisher)
-    succeeded(served.admin("backup", backup, "--plain-keys", "--keys", keys))
+    succeeded(served.admin("backup", backup, "--plain-keys", "--same-disk", "--keys", keys))
     succeeded(served.admin("backup", backup, "--check"))
     with Served(folder) as restored:
         shutil.copytree(keys, restored.data / "secrets")

@@ -100,7 +100,7 @@ def test_a_lost_day_that_is_resent_in_the_wrong_order_is_left_to_the_auditor(tmp
         served.start(*IDENTITY, "--access", "public")
         programs = open_year(served)
         chair, member = programs
-        succeeded(served.admin("backup", backup, "--plain-keys", "--keys", keys))
+        succeeded(served.admin("backup", backup, "--plain-keys", "--same-disk", "--keys", keys))
         chair.send("pledges.pledge-signed", example("pledge-signed"))
         evidence = [member.upload(pdf(10_000))]
         report = {"unit": "SOB", "kind": "half-year", "evidence": evidence}

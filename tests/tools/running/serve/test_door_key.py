@@ -94,7 +94,14 @@ def replaced(tmp_path_factory):
     with Served(folder) as served:
         served.start(*IDENTITY, "--access", "public")
         succeeded(
-            served.admin("backup", folder / "old", "--plain-keys", "--keys", folder / "old-keys")
+            served.admin(
+                "backup",
+                folder / "old",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                folder / "old-keys",
+            )
         )
         leaked = (home(served) / "keys" / "door.pem").read_bytes()
 
@@ -120,7 +127,14 @@ def replaced(tmp_path_factory):
         served.start()
         assert signer_of_new_receipt(served, "LCA", waiting["spki"]) == NEW
         succeeded(
-            served.admin("backup", folder / "new", "--plain-keys", "--keys", folder / "new-keys")
+            served.admin(
+                "backup",
+                folder / "new",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                folder / "new-keys",
+            )
         )
         served.kill_all()
         copies = (folder / name for name in ("old", "old-keys", "new", "new-keys"))

@@ -124,7 +124,7 @@ def test_a_report_and_its_file_are_restored_from_the_bucket_and_the_keys_alone(
         prepare_year(release, served)
         (served.data / "secrets" / "backup_bucket_url").write_text(bucket_url)
         served.start("--access", "public")
-        succeeded(served.admin("backups", "copy-keys", "--plain-keys", keys))
+        succeeded(served.admin("backups", "copy-keys", "--plain-keys", "--same-disk", keys))
         with running_caretaker(served):
             wait_until(bucket.names, "the first backup")
         position = submit_report_with_file(served, content)

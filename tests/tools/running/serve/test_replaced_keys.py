@@ -88,6 +88,7 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
             copies = (
                 tmp_path / f"backup-{number}",
                 "--plain-keys",
+                "--same-disk",
                 "--keys",
                 tmp_path / f"keys-{number}",
             )
@@ -110,7 +111,12 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
         )
         succeeded(
             served.admin(
-                "backup", tmp_path / "backup-3", "--plain-keys", "--keys", tmp_path / "keys-3"
+                "backup",
+                tmp_path / "backup-3",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                tmp_path / "keys-3",
             )
         )
 

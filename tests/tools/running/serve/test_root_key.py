@@ -62,7 +62,7 @@ def rotated(tmp_path_factory):
         (keys(served) / "root.pem").rename(keys(served) / "root-1.pem")
         rotate(served)
         succeeded(served.admin("backup", folder / "after"))
-        with_passphrase(served, "backups", "copy-keys", folder / "usb", "--encrypt")
+        with_passphrase(served, "backups", "copy-keys", folder / "usb", "--encrypt", "--same-disk")
         yield served
 
 

@@ -185,7 +185,7 @@ def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(runn
     with closing(Store(running.data / "notifications")) as store, store.writing() as connection:
         add_address(connection, address)
     backup, keys = served.folder / "backup", served.folder / "keys"
-    succeeded(running.admin("backup", backup, "--plain-keys", "--keys", keys))
+    succeeded(running.admin("backup", backup, "--plain-keys", "--same-disk", "--keys", keys))
     succeeded(running.admin("backup", backup, "--check"))
     refused = running.admin("restore", backup, "--reason", "Diễn tập")
     assert (refused.returncode, "is not empty" in refused.stderr) == (1, True)
@@ -206,7 +206,12 @@ def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(runn
     assert "notifications" in served.admin("status").stdout
     succeeded(
         served.admin(
-            "backup", served.folder / "next", "--plain-keys", "--keys", served.folder / "next-keys"
+            "backup",
+            served.folder / "next",
+            "--plain-keys",
+            "--same-disk",
+            "--keys",
+            served.folder / "next-keys",
         )
     )
 

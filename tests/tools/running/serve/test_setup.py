@@ -83,6 +83,13 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         assert "is revoked" in succeeded(served.admin("log", "invite", *option.split()))
         assert served.admin("log", "invite", *option.split()).returncode == 1
         succeeded(
-            served.admin("backup", tmp_path / "backup", "--plain-keys", "--keys", tmp_path / "keys")
+            served.admin(
+                "backup",
+                tmp_path / "backup",
+                "--plain-keys",
+                "--same-disk",
+                "--keys",
+                tmp_path / "keys",
+            )
         )
         succeeded(served.admin("backup", tmp_path / "backup", "--check"))

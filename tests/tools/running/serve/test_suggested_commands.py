@@ -30,8 +30,7 @@ EXPECTED = {
     Suggestion.INVITE: (0, "It works once"),
     Suggestion.RUN_BACKUPS: (0, "done"),
     Suggestion.COPY_KEYS: (0, "RECORDED"),
-    Suggestion.CONFIRM_KEYS: (0, "RECORDED"),
-    Suggestion.CONFIRM_BACKUP: (0, "RECORDED"),
+    Suggestion.CONFIRM_COPY: (0, "RECORDED"),
     Suggestion.LIST_PARKED: (0, "none"),
     Suggestion.REMOVE_STRAYS: (0, "No inbox has a stray entry"),
     Suggestion.SHOW_DELIVERIES: (0, "office"),
@@ -76,6 +75,9 @@ def served(tmp_path_factory, receiver):
 
 
 def fill_in(command, folder=FOLDER):
+    # A test has no external disk.
+    if PLACE in command:
+        command += " --same-disk"
     return command.replace(FOLDER, folder).replace(PLACE, "Két sắt")
 
 
@@ -159,8 +161,9 @@ def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warn
                 succeeded(paste(fill_in(line, folder), served))
                 pasted.append(line.strip())
     # Only the clerk can use the link.
-    [warning] = json.loads(succeeded(served.admin("status", "--json")))["warnings"]
+    warning, same_disk = json.loads(succeeded(served.admin("status", "--json")))["warnings"]
     assert "no person at the authority can sign" in warning
+    assert "--same-disk" in same_disk
     assert (served.folder / "sao-luu").exists()
     for suggestion in Suggestion:
         if (command := installation.command(suggestion)) not in pasted:
@@ -169,10 +172,7 @@ def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warn
 
 def test_every_suggestion_works_with_what_its_container_has(served):
     for suggestion in Suggestion:
-        folder = "/keys/khóa mới"
-        if suggestion is Suggestion.CONFIRM_BACKUP:
-            folder = f"/backups/scheduled/{max((served.data / 'backups').glob('2*')).name}"
-        command = Installation(is_compose=True).command(suggestion, folder)
+        command = Installation(is_compose=True).command(suggestion, "/keys/khóa mới")
         result = run_as_container(fill_in(command), served)
         check(suggestion, result)
 
