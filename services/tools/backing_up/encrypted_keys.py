@@ -10,11 +10,11 @@ from services.caretaker.backups.manifest import KeysManifest, check_files, read_
 from services.common.installation.scratch import folder_for_keys
 from services.tools.installation.key_files.encrypted_copy import (
     ENCRYPTED_KEYS,
+    check_intact,
     choose_passphrase,
     configured_passphrase,
     decrypted,
     encrypt_folder,
-    read_passphrase,
 )
 from thidua.file_presence import exists
 
@@ -58,7 +58,8 @@ def open_keys_copy(copy: Path, passphrase: str | None = None) -> Iterator[Path]:
     if not exists(copy / ENCRYPTED_KEYS):
         yield copy
         return
-    # This tells damage from a wrong passphrase.
+    check_intact(copy)
+    # A restore also refuses a copy without its manifest, or with files that were added to it.
     check_files(copy, read_keys_manifest(copy).files)
-    with decrypted(copy, passphrase or read_passphrase(copy)) as folder:
+    with decrypted(copy, passphrase) as folder:
         yield folder

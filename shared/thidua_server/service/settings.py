@@ -2,7 +2,7 @@
 
 import os
 from pathlib import Path
-from typing import Annotated, Any, Literal, Self
+from typing import Annotated, Any, Final, Literal, Self
 
 from pydantic import Field, SecretStr, ValidationError
 from pydantic_settings import (
@@ -17,6 +17,8 @@ from thidua.language import both
 from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.object_store import StoreAddress
 from thidua_server.service.shared_folder import FolderAddress
+
+_LONGEST_FILE: Final = 4 << 20
 
 
 class FileSettingsSource(PydanticBaseSettingsSource):
@@ -36,9 +38,17 @@ class FileSettingsSource(PydanticBaseSettingsSource):
         if not path:
             return None, field_name, False
         try:
-            return Path(path).read_text(encoding="utf-8").rstrip("\r\n"), field_name, False
+            with Path(path).open(encoding="utf-8") as file:
+                content = file.read(_LONGEST_FILE + 1)
         except (OSError, UnicodeDecodeError) as error:
             raise SettingsError(variable, fault=f"cannot read {path}: {error}") from error
+        if len(content) > _LONGEST_FILE:
+            fault = both(
+                f"{path} quá lớn (hơn 4 MiB); hãy nêu tệp chỉ chứa giá trị này",
+                f"{path} is too large (over 4 MiB); name the file that holds only this value",
+            )
+            raise SettingsError(variable, fault=fault)
+        return content.rstrip("\r\n"), field_name, False
 
     def _settings_fields(self) -> list[tuple[str, FieldInfo]]:
         return list(self.settings_cls.model_fields.items())

@@ -14,7 +14,12 @@ from typer.testing import CliRunner
 from services.caretaker.backups.schedule.backup_state import COPIES_FILE
 from services.tools.backing_up.encrypted_keys import open_keys_copy
 from services.tools.backing_up.schedule_commands import app
-from services.tools.installation.key_files.encrypted_copy import ENCRYPTED_KEYS
+from services.tools.installation.key_files.encrypted_copy import (
+    ENCRYPTED_KEYS,
+    MAX_COPY_MIB,
+    DamagedKeysError,
+)
+from services.tools.installation.key_files.root_key import open_root_key
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
@@ -128,3 +133,19 @@ def test_a_prompt_reads_telex_on_a_terminal_that_erases_bytes_and_refuses_other_
         assert shown in child.stdout.read().decode().splitlines()[-1]
     os.close(keyboard)
     os.close(terminal)
+
+
+@pytest.mark.parametrize("size", [0, 100, (MAX_COPY_MIB << 20) + 1])
+def test_a_cut_or_oversized_copy_is_named_before_its_passphrase_is_asked(copy, tmp_path, size):
+    copy.chmod(0o600)
+    os.truncate(copy, size)
+    for opening in (open_root_key(tmp_path / "home", copy.parent), open_keys_copy(copy.parent)):
+        with pytest.raises(DamagedKeysError, match=ENCRYPTED_KEYS), opening:
+            pass
+
+
+def test_an_oversized_passphrase_file_is_refused_by_name(run, tmp_path, monkeypatch):
+    with (tmp_path / "film").open("wb") as file:
+        file.truncate(3 << 30)
+    monkeypatch.setenv("THIDUA_KEYS_PASSPHRASE_FILE", "film")
+    assert "film is too large" in run(COPY).output

@@ -20,16 +20,34 @@ lazy from pysequoia import (
     encrypt,  # the services import this module and never need it
 )
 
+from services.caretaker.backups.manifest import (
+    MANIFEST,
+    InvalidBackupError,
+    read_keys_manifest,
+    size_and_sha256,
+)
 from services.common.installation.scratch import folder_for_keys
 from thidua.cli.answers import typed_passphrase
 from thidua.cli.terminal import ask_secret
 from thidua.errors import RejectError
-from thidua.language import both, english
+from thidua.file_presence import exists
+from thidua.language import both, english, message_of
 from thidua.tlog.faults import ArchiveFaultError
 from thidua_server.service.settings import Settings
 
 ENCRYPTED_KEYS: Final = "keys.tar.gpg"
 MIN_PASSPHRASE_LENGTH: Final = 20
+MAX_COPY_MIB: Final = 64
+"""A copy is opened in memory, and usually has less than one MiB."""
+
+
+class DamagedKeysError(InvalidBackupError):
+    """The encrypted copy of the keys is not the file that was written."""
+
+    remedy = both(
+        "Bản sao khóa này bị hỏng hoặc tệp đã bị thay; không phải do câu mật khẩu. Hãy dùng bản sao khác, hoặc sao lại khóa nếu máy chủ vẫn còn.",
+        "This copy of the keys is damaged, or its file was replaced; the passphrase is not at fault. Use another copy, or copy the keys again if the server still has them.",
+    )
 
 
 class PassphraseError(RejectError):
@@ -64,13 +82,43 @@ def encrypt_folder(folder: Path, passphrase: str) -> bytes:
     return encrypt(_pack(folder), passwords=[passphrase], armor=False)
 
 
+def check_intact(copy: Path) -> None:
+    """Raise :class:`DamagedKeysError` if the encrypted file is too large, or differs from the manifest beside it."""
+    file = copy / ENCRYPTED_KEYS
+    if (size := file.stat().st_size) > MAX_COPY_MIB << 20:
+        limit = both(f"tối đa {MAX_COPY_MIB} MiB", f"at most {MAX_COPY_MIB} MiB")
+        raise DamagedKeysError(str(file), limit, f"{size} bytes")
+    if not exists(copy / MANIFEST):
+        return
+    try:
+        listed = {(one.bytes, one.sha256) for one in read_keys_manifest(copy).files}
+    except InvalidBackupError as error:
+        expected = both("bản kê nguyên vẹn", "an intact manifest")
+        raise DamagedKeysError(str(copy), expected, message_of(error)) from None
+    if size_and_sha256(file) not in listed:
+        expected = both(f"tệp ghi trong {MANIFEST}", f"the file that {MANIFEST} lists")
+        raise DamagedKeysError(str(file), expected, both("nội dung khác", "other content"))
+
+
 @contextmanager
-def decrypted(copy: Path, passphrase: str) -> Iterator[Path]:
-    """Yield a temporary folder with the content of the encrypted *copy*. Raises :class:`PassphraseError`."""
+def decrypted(copy: Path, passphrase: str | None) -> Iterator[Path]:
+    """
+    Yield a temporary folder with the content of the encrypted *copy*, whose *passphrase* is read unless it is given.
+
+    Raises :class:`DamagedKeysError` or :class:`PassphraseError`.
+    """
+    check_intact(copy)
+    passphrase = passphrase or read_passphrase(copy)
     try:
         packed = decrypt((copy / ENCRYPTED_KEYS).read_bytes(), passwords=[passphrase]).bytes
     except RuntimeError:
-        raise PassphraseError(f"{copy}: " + both("sai câu mật khẩu", "wrong passphrase")) from None
+        fault = both("sai câu mật khẩu", "wrong passphrase")
+        if not exists(copy / MANIFEST):
+            fault = both(
+                f"tệp bị hỏng hoặc câu mật khẩu không khớp; thiếu {MANIFEST} nên không phân biệt được",
+                f"the file is damaged, or the passphrase does not fit; without {MANIFEST}, these look alike",
+            )
+        raise PassphraseError(f"{copy}: " + fault) from None
     with folder_for_keys() as folder:
         try:
             _unpack(packed or b"", folder)

@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Iterable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Annotated, Any, Final
 
@@ -14,7 +14,6 @@ from services.common.installation.suggestions import Installation
 from services.tools.installation.key_files.encrypted_copy import (
     ENCRYPTED_KEYS,
     decrypted,
-    read_passphrase,
 )
 from thidua.cli.answers import note
 from thidua.client.answers import NoVerdictError, has_fields, naming_certificate, read_answer
@@ -54,7 +53,10 @@ class RootKeyInactiveError(RejectError):
     """The file does not hold an active signing key of the authority that owns the log."""
 
     remedy = concat(
-        both("Hãy dùng tệp của khóa gốc hiện tại.", "Use the file of the current root key."),
+        both(
+            "Nếu khóa đã được thay hoặc thu hồi, hãy dùng bản sao khóa mới hơn.",
+            "If it was replaced or revoked, use the newer copy of the keys.",
+        ),
         " ",
         both("Xem", "see"),
         " docs/operate/keys.md#replacing-the-root-key",
@@ -88,7 +90,7 @@ def publisher_with_root_key(home: Path, root_key: Path | None, pages_url: str) -
     """
     Return an event publisher that signs with the root key, on behalf of the authority that owns the log.
 
-    The genesis record names only the first root key, so the pages are asked for the name of any other.
+    The genesis record names only the first root key, so the pages are asked for the name of any other, and whether the first is still active.
     """
     record = GenesisRecord.read(home)
     with open_root_key(home, root_key) as path:
@@ -96,6 +98,11 @@ def publisher_with_root_key(home: Path, root_key: Path | None, pages_url: str) -
         key = read_key(path)
     source = f"/authorities/{record.authority}"
     if key.verifying_key.spki == record.root_spki:
+        # The first key also signs while the pages are down; the door then refuses it if it has ended.
+        with suppress(RetryError):
+            for found in _fetch_registrations(pages_url, record.root_spki):
+                if found["kid"] == record.root_kid and found["status"] != "active":
+                    raise RootKeyInactiveError(root_key or path, record.authority)
         return Publisher(record.origin, source, record.root_kid, key)
     for found in _fetch_registrations(pages_url, key.verifying_key.spki):
         if (found["source"], found["status"], found["use"]) == (source, "active", "sign"):
@@ -119,7 +126,7 @@ def open_root_key(home: Path, given: Path | None, passphrase: str | None = None)
         return
     with ExitStack() as stack:
         if exists(folder / ENCRYPTED_KEYS):
-            folder = stack.enter_context(decrypted(folder, passphrase or read_passphrase(folder)))
+            folder = stack.enter_context(decrypted(folder, passphrase))
         places = (folder / "founding" / "keys", folder / "keys", folder)
         files = [place / ROOT_KEY_FILE for place in places if exists(place / ROOT_KEY_FILE)]
         if not files:

@@ -4,6 +4,7 @@ import asyncio
 import re
 import sys
 from contextlib import closing
+from http import HTTPStatus
 from pathlib import Path
 from typing import Annotated, Any, Final
 
@@ -301,9 +302,12 @@ def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
         raise unreachable_error(url, error) from None
     except httpx.HTTPError as error:
         raise naming_certificate(PagesUnavailableError(url), url, error) from None
-    if not isinstance(invitations, list):
+    if isinstance(invitations, list):
+        return invitations
+    if invitations["status"] >= HTTPStatus.INTERNAL_SERVER_ERROR:
         raise PagesUnavailableError(url)
-    return invitations
+    title = both(invitations["title_vi"], invitations["title_en"])
+    raise InvitationRefusedError(concat(f"{publisher.kid}: {invitations['code']}: ", title))
 
 
 def _key_with_check_code(

@@ -103,7 +103,8 @@ def check_replaced(site, original):
         assert former == original.root.key.verifying_key.spki
     site.start()
     invite = ("admin", "--data", site.data, "log", "invite", "--root-key")
-    assert thidua(*invite, original.copy, typed=f"{OLD}\n").returncode != 0
+    refused = thidua(*invite, original.copy, typed=f"{OLD}\n")
+    assert (refused.returncode, "use the newer copy" in refused.stderr) == (1, True)
     succeeded(thidua(*invite, site.folder / "new", typed=f"{NEW}\n"))
     state = json.loads(succeeded(site.admin("log", "replace-keys", "--json")))
     assert (state["retire"], state["invitations"], state["register"]) == ([], [], [])
