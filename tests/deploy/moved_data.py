@@ -1,4 +1,4 @@
-"""An upgrade moves nothing, and the move into the data folder can be killed, finished and undone."""
+"""The first start after an upgrade moves the data into the data folder, and a move can be killed, finished and undone."""
 
 from typing import Final
 
@@ -26,12 +26,21 @@ def prove_moved_data(stack: Stack, steps: Steps, *, release: str) -> None:
         clone.register_unit("DVA")
         clone.run("deploy/admin backups run")
         entries = clone.entries()
-    with steps.step("a start without the upgrade is refused, and the upgrade moves nothing"):
+    with steps.step(
+        "a start without the upgrade is refused, and the first after it moves the data"
+    ):
         clone.run("git switch --detach newest")
         _check_no_start(clone, "deploy/admin upgrade")
         clone.run(forward.replace("RELEASE-COMMIT", "newest"))
         require(clone.entries() == entries, "the log has changed")
-        require(not clone.run(f"sudo find {data}/stores {data}/secrets -type f"), "data has moved")
+        clone.run("docker compose down -v && make up")
+        require(clone.entries() == entries, "down -v has lost something")
+    with steps.step("the move is undone, and a start that cannot move the data goes on"):
+        clone.run("make down && deploy/admin move-data --back")
+        clone.run(f"sudo touch {data}/stores/evidence/in-the-way && make up")
+        clone.run(f"sudo rm {data}/stores/evidence/in-the-way")
+        require(clone.entries() == entries, "the log has changed")
+        require(not clone.run(f"sudo find {data}/stores {data}/secrets -type f"), "a copy is left")
         require("move-data" in clone.run("deploy/admin status 2>&1 || true"), "no move is asked")
         clone.check_refused("deploy/admin move-data", "run make down first")
     with steps.step("the move is killed while it copies, and while it deletes"):
@@ -47,11 +56,10 @@ def prove_moved_data(stack: Stack, steps: Steps, *, release: str) -> None:
         clone.register_unit("DVB")
         entries = clone.entries()
     with steps.step(f"the move is undone, and {release} runs the log again"):
-        clone.run("make down && deploy/admin move-data --back && make up")
-        require(not clone.run(f"sudo find {data}/stores {data}/secrets -type f"), "a copy is left")
         # The manual says to continue if there is nothing to undo.
         back = back.replace("upgrade --back", "upgrade --back || true")
         clone.run(back.replace("RELEASE-COMMIT", release))
+        require(not clone.run(f"sudo find {data}/stores {data}/secrets -type f"), "a copy is left")
         require(clone.entries() == entries, "the log has changed")
         clone.register_unit("DVC")
 
