@@ -35,7 +35,7 @@ FROM ${BASE} AS thidua
 # The official image deletes the standard library's bytecode, which every process would then compile at each start.
 RUN python -m compileall -q -x '/(site-packages|tests?)/' "$(python -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')"
 RUN useradd --uid 10001 --user-group --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin thidua \
- && install --directory --owner 10001 --group 10001 --mode 0700 /archive /evidence /notifications /alerts /vault \
+ && install --directory --owner 10001 --group 10001 --mode 0700 /archive /evidence /notifications /alerts /notices /vault \
  && ln --symbolic /run/secrets/store_authorities.pem /store_authorities.pem
 COPY --from=build /opt/thidua /opt/thidua
 # A start compares these with the checkout's, to refuse an outdated image.

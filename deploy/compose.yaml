@@ -369,8 +369,10 @@ services:
       THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-${LOGO_FILE:+/logo}}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
       THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
+      THIDUA_NOTICES_DIR: /notices
     volumes:
       - *archive
+      - notices:/notices:ro
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/web:/run/secrets:ro,z
       # In the short syntax, a bare name would be a volume's, and a mistyped path would become a folder.
       - {type: bind, source: "${LOGO_FILE:-/dev/null}", target: /logo, read_only: true, bind: {create_host_path: false}}
@@ -429,6 +431,7 @@ services:
       THIDUA_BACKUP_RESERVE: ${THIDUA_BACKUP_RESERVE:-2GiB}
       THIDUA_ALERTS_FILE: /run/secrets/alerts.toml
       THIDUA_ALERTS_DIR: /alerts
+      THIDUA_NOTICES_DIR: /notices
       THIDUA_SMTP_URL_FILE: /run/secrets/smtp_url
       THIDUA_NOTIFICATION_ROOTS_FILE: /run/secrets/notification_roots.pem
       THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
@@ -440,6 +443,7 @@ services:
     cpu_shares: 128
     volumes:
       - alerts:/alerts
+      - notices:/notices
       # Verification rebuilds the read models here, because SQLite cannot write to a network share.
       - scratch:/var/tmp
       - *archive
@@ -766,6 +770,7 @@ volumes:
   sentinel-data: {}
   postgres-17-data: {}
   alerts: {}
+  notices: {}
   scratch: {}
   damaged: {}
   prometheus-data: {}

@@ -39,5 +39,6 @@ def create_app(settings: ReportingSettings | None = None) -> FastAPI:
         voting_page=page,
         branding=Branding.from_settings(settings),
         access=AccessConfiguration.from_settings(settings),
+        notices_dir=settings.notices_dir,
     )
     return app

@@ -33,6 +33,7 @@ from sqlalchemy.exc import ArgumentError, SQLAlchemyError
 from services.common.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from thidua.client.personal_data import DisclosedRow
 from thidua.errors import RejectError, RetryError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 
 _TABLES: Final = MetaData()
@@ -221,6 +222,20 @@ class Vault:
         with self._transaction() as connection:
             return [_parse_row(row) for row in connection.execute(query).mappings()]
 
+    def last_days(self) -> dict[str, date]:
+        """Return the last day of each stored row by its ``ref``, without reading any personal data."""
+        with self._transaction() as connection:
+            rows = connection.execute(select(_rows.c.ref, _rows.c.keep_until))
+            return {ref: date.fromisoformat(day) for ref, day in rows}
+
+    def erase_expired(self, today: date) -> list[Erasure]:
+        """Delete the rows whose last day is over, on the basis that set that day. The log does not learn of it."""
+        expired = [ref for ref, day in self.last_days().items() if day < today]
+        return [
+            self.erase(ref, ground="retention-over", basis=self.get(ref).basis, today=today)
+            for ref in expired
+        ]
+
     def erasure_records(self) -> list[Erasure]:
         """Return the records of all erased rows, ordered by unit and subject."""
         query = select(_erasures).order_by(_erasures.c.unit, _erasures.c.subject, _erasures.c.ref)
@@ -279,6 +294,12 @@ class Vault:
             with self._engine.connect() as connection:
                 autocommit = connection.execution_options(isolation_level="AUTOCOMMIT")
                 autocommit.exec_driver_sql("VACUUM (FULL) vault")
+
+
+def is_vault_absent(url: str) -> bool:
+    """Return whether the vault is a file that does not exist, which opening it would create."""
+    address = parse_database_url(url)
+    return address.get_backend_name() == "sqlite" and not exists(Path(address.database or ""))
 
 
 def _find_row(connection: Connection, ref: str) -> DisclosedRow | None:

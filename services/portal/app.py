@@ -75,5 +75,6 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
         voting_page=voting_page,
         branding=Branding.from_settings(settings),
         access=AccessConfiguration.from_settings(settings),
+        notices_dir=settings.notices_dir,
     )
     return app

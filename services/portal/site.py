@@ -151,6 +151,7 @@ def add_site(
     voting_page: str = "",
     branding: Branding | None = None,
     access: AccessConfiguration = PUBLIC,
+    notices_dir: Path | None = None,
 ) -> None:
     """
     Add the API under ``/v1``, the pages under ``/`` and ``/en/``, and their error handlers to *app*.
@@ -170,6 +171,7 @@ def add_site(
     )
     read_models = ReadModelProvider(engine, archive, FiledPapers(boxes))
     app.state.read_models, app.state.access = read_models, access
+    app.state.notices_dir = notices_dir
     app.state.ledger = LiveLedger(archive, engine=engine)
     watcher = LogWatcher(EventSource(archive, engine))
     app.state.live_parts = LiveParts(watcher)

@@ -50,6 +50,9 @@ class ArchiveReaderSettings(AccessSettings):
     mail_from: Annotated[str, Field(max_length=254)] = ""
     """The address from which notifications are sent. If empty, the pages state that no mail is sent."""
 
+    notices_dir: Path | None = None
+    """The folder in which the caretaker leaves notices for the authority's desk."""
+
     @field_validator("site_logo")
     @classmethod
     def _require_image_file(cls, path: str) -> str:

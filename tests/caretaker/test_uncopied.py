@@ -161,7 +161,7 @@ async def test_the_hour_begins_neither_before_the_bucket_nor_before_the_entry_wa
     machine, bucket_url
 ):
     await machine.tasks_after(hours=3)
-    machine.start(backup_bucket_url=bucket_url)
+    machine.start(backup_bucket_url=bucket_url, origin="sandbox/thu/p0")
     status = BackupStatus(machine.scheduler)
     assert await problems_of(status, machine) == set()
     await machine.tasks_after()

@@ -42,7 +42,6 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
-    # Its faults remove Docker's volumes, in which only a log from before 0.14.0 has its data.
     "recoveries": partial(prove_recoveries, release="c138cd2b"),
     "lost-checkout": prove_lost_checkout,
     "moved-data": partial(prove_moved_data, release="c138cd2b"),

@@ -126,8 +126,8 @@ def _keep_copy(clone: Checkout) -> None:
 
 def _restore_vault(clone: Checkout) -> None:
     backup = _newest(clone, "deploy/vault-backups")
-    _run(clone, "sudo mv deploy/vault-backups /mnt/kho")
-    clone.run(f"docker volume rm {clone.stack.project}_vault && make up")
+    _run(clone, "sudo mv ../data/vault-backups /mnt/kho")
+    clone.run("sudo find ../data/stores/vault -mindepth 1 -delete && make up")
     _run(clone, find_command("/mnt/kho/NAME").replace("NAME", backup))
     shown = clone.run(f"deploy/admin vault show {REFERENCE}")
     require(NAME in shown, shown)
@@ -147,6 +147,7 @@ def _roll_back(clone: Checkout, release: str, backup: str) -> None:
     clone.run(find_command("deploy/admin backup /backups/"))
     clone.run("make down")
     clone.run(find_command("delete-volumes redis-data archive"))
+    clone.run("deploy/admin move-data --back")
     # The backup knows only the door's first key, which is in the copy of the keys.
     _run(
         clone,

@@ -10,6 +10,8 @@ from pathlib import Path
 import pytest
 from cryptography import x509
 
+from services.caretaker.health.backup_report import NO_SECOND_PLACE
+from services.caretaker.health.polling import CARETAKER_STATUS_PATH
 from tests.deploy.stack import DEPLOY
 from tests.support.certificates import issued
 from thidua.release import development_warning
@@ -33,6 +35,7 @@ case $* in
   "logs "*) echo "last words of $4" ;;
   "inspect "*"State.Error"*" c") echo "${ERROR:-}" ;;
   *" logs "*" init") echo "${INIT_LOG:-}" ;;
+  *" caretaker python "*) echo "${CARETAKER_SAYS:-}" ;;
   *" port "*) echo 127.0.0.1:8443 ;;
   *" printenv THIDUA_DOMAIN") echo thidua.example ;;
 esac
@@ -266,3 +269,10 @@ def test_an_ignored_override_file_is_named_except_by_the_example(tmp_path, proje
     assert done.returncode == 0, done.stderr
     assert ("does not apply compose.override.yaml" in done.stderr) == warns
     assert not [line for line in lines if "compose.override" in line]
+
+
+@pytest.mark.parametrize("warning", [NO_SECOND_PLACE, "another-warning"])
+def test_a_start_asks_for_a_second_place_while_the_caretaker_does(tmp_path, warning):
+    done, told = up(tmp_path, CARETAKER_SAYS=f'{{"warnings":{{"{warning}":"…"}}}}')
+    assert ("backups by-hand" in done.stderr) is (warning == NO_SECOND_PLACE)
+    assert any(f":8000{CARETAKER_STATUS_PATH}" in line for line in told)

@@ -12,9 +12,8 @@ from typing import Any, Final, Literal
 
 from services.caretaker.health.backup_marker import BackupMarker
 from services.caretaker.health.backup_report import (
-    BACKUP_NOT_COPIED,
-    KEYS_NOT_COPIED,
     LATEST_GONE,
+    NOT_COPIED,
     STATE_UNKNOWN,
     BackupReport,
     ExtraBackups,
@@ -329,7 +328,7 @@ def assess_health(
     lacks_copy_elsewhere = False
     if now.caretaker is not None:
         warned = now.caretaker.backups.warnings
-        lacks_copy_elsewhere = BACKUP_NOT_COPIED in warned or KEYS_NOT_COPIED in warned
+        lacks_copy_elsewhere = not NOT_COPIED.isdisjoint(warned)
         extra_backups = now.caretaker.backups.extra
         uncopied = now.caretaker.uncopied
     scheduled = None if now.backup_asked or now.caretaker is None else now.caretaker.backups

@@ -13,7 +13,11 @@ LATEST_GONE: Final = "latest-backup-gone"
 """The key of the warning that the latest backup has disappeared, while earlier ones remain."""
 BACKUP_NOT_COPIED: Final = "backup-not-copied"
 KEYS_NOT_COPIED: Final = "keys-not-copied"
-"""The keys of the warnings that no current backup, or copy of the keys, would survive the machine."""
+VAULT_NOT_COPIED: Final = "vault-not-copied"
+"""The keys of the warnings that no current backup, or copy of the keys or the vault, would survive the machine."""
+NOT_COPIED: Final = frozenset({BACKUP_NOT_COPIED, KEYS_NOT_COPIED, VAULT_NOT_COPIED})
+NO_SECOND_PLACE: Final = "no-second-place"
+"""The key of the warning that nobody has decided how entries leave the machine. ``deploy/up`` looks for it."""
 
 
 @dataclass(frozen=True, slots=True)

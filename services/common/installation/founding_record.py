@@ -25,7 +25,11 @@ FOLDER_CONFIRMATION: Final = "backup-mount.json"
 """The file beside the record that describes this machine's backup folder."""
 UNFINISHED_REPLACEMENT: Final = "unfinished-replacement.json"
 """The file beside the record that exists while this machine's keys are being replaced."""
-ONLY_ON_THIS_MACHINE: Final = frozenset({FOLDER_CONFIRMATION, UNFINISHED_REPLACEMENT})
+RECORDED_COPIES: Final = "recorded-copies.json"
+"""The file beside the record that lists the copies which were confirmed on this machine."""
+ONLY_ON_THIS_MACHINE: Final = frozenset(
+    {RECORDED_COPIES, FOLDER_CONFIRMATION, UNFINISHED_REPLACEMENT}
+)
 """The files that no copy of the keys includes."""
 _EXAMPLE: Final = re.compile(r"(^|[./])example([./]|$)")
 """The domain label that RFC 2606 reserves for examples, which nobody can own."""

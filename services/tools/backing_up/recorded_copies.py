@@ -4,9 +4,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from services.caretaker.backups.atomic_folder import set_mode
 from services.caretaker.backups.destination import (
-    log_identifier,
     require_folder,
 )
 from services.caretaker.backups.history import LogEnd
@@ -18,14 +16,15 @@ from services.caretaker.backups.manifest import (
 )
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.schedule.backup_state import (
-    COPIES_FILE,
     BackupCopy,
     Copies,
     KeysCopy,
-    read_record,
-    write_record,
+    VaultCopy,
 )
-from services.caretaker.backups.schedule.off_machine import check_other_disk
+from services.caretaker.backups.schedule.copy_records import read_copies, write_copies
+from services.caretaker.backups.schedule.off_machine import SameDiskError, check_other_disk
+from services.caretaker.backups.vault_backup import FILE as VAULT_FILE
+from services.caretaker.backups.vault_backup import read_vault_backup
 from services.common.installation.home_folder import RECORD
 from services.common.installation.key_digests import (
     commit_point_file,
@@ -63,33 +62,53 @@ def check_copy_place(folder: Path, home: Path, *, same_disk: bool) -> bool:
 
 
 def record_copy(plain: Path, home: Path, place: str, *, shown_as: Path, same_disk: bool) -> Copies:
-    """Check a backup or a plain copy of the keys, record its *place*, and return all that is recorded."""
-    path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
-    require_folder(home, path.parent)
-    identifier = log_identifier(home) or ""
-    copies = read_record(Copies, path, identifier) or Copies(log=identifier)
-    copy = _check_copy(plain, home, identifier, place, shown_as=shown_as)
+    """Check a backup of the log or the vault, or a plain copy of the keys; record its *place*, and return all that is recorded."""
+    folder = BackupScheduleSettings.from_environment().require_backup_dir()
+    require_folder(home, folder)
+    copies = read_copies(home, folder)
+    copy = _check_copy(plain, home, copies.log, place, shown_as=shown_as)
     is_on_same_disk = check_copy_place(shown_as, home, same_disk=same_disk)
     copy = copy.model_copy(update={"same_disk": is_on_same_disk})
-    if isinstance(copy, KeysCopy):
-        copies = copies.model_copy(update={"keys": copy})
-    elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
-        copies = copies.model_copy(update={"backup": copy})
-    write_record(path, copies)
-    # The caretaker runs as another user than the operator's container.
-    set_mode(path, 0o644)
+    match copy:
+        case KeysCopy():
+            copies = copies.model_copy(update={"keys": copy})
+        case BackupCopy() if not _is_superseded(copy, copies.backup):
+            copies = copies.model_copy(update={"backup": copy})
+        case VaultCopy() if not _is_superseded(copy, copies.vault):
+            copies = copies.model_copy(update={"vault": copy})
+    write_copies(copies, home, folder)
     refresh_key_digests(home)
     return copies
 
 
+def record_restored_backup(backup: Path, home: Path) -> None:
+    """Record the backup from which the log was restored if it is on another disk, because its entries are not only here."""
+    # The restore is complete without this, and the status then asks for a copy.
+    with suppress(SameDiskError, OSError):
+        check_copy_place(backup, home, same_disk=False)
+        manifest = read_manifest(backup)
+        copy = BackupCopy(
+            made=parse_instant(manifest.made), place=str(backup), end=LogEnd.of_backup(manifest)
+        )
+        write_copies(read_copies(home).model_copy(update={"backup": copy}), home)
+
+
+def _is_superseded(copy: BackupCopy | VaultCopy, recorded: BackupCopy | VaultCopy | None) -> bool:
+    return recorded is not None and copy.made < recorded.made <= WallClock().now()
+
+
 def _check_copy(
     folder: Path, home: Path, identifier: str, place: str, *, shown_as: Path
-) -> BackupCopy | KeysCopy:
-    """Check that *folder* is an intact backup of this log, or an intact copy of all its keys and secrets."""
+) -> BackupCopy | KeysCopy | VaultCopy:
+    """Check that *folder* is an intact backup of this log or of a vault, or an intact copy of all its keys and secrets."""
     backup = None
     with suppress(InvalidBackupError):
         backup = read_manifest(folder)
-    files = (backup or read_keys_manifest(folder)).files
+    manifest = backup or read_keys_manifest(folder)
+    files = manifest.files
+    if [file.path for file in files] == [VAULT_FILE]:
+        refs = frozenset(row.ref for row in read_vault_backup(folder).rows)
+        return VaultCopy(made=parse_instant(manifest.made), place=place, refs=refs)
     check_files(folder, files)
     same_content = (Path(file.path) for file in files if file.sha256 == identifier)
     if (record := next((path for path in same_content if path.name == RECORD), None)) is None:

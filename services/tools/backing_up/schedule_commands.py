@@ -36,6 +36,7 @@ from services.common.installation.suggestions import (
     operator_command,
     with_commands,
 )
+from services.tools.backing_up.by_hand_command import by_hand
 from services.tools.backing_up.encrypted_keys import open_keys_copy, write_keys_copy
 from services.tools.backing_up.folder_commands import (
     confirm_folder,
@@ -380,8 +381,12 @@ def _print_copies(copies: Copies) -> None:
         )
     if copies.keys is not None:
         echo(labelled(both("khóa", "keys"), 18, f"{copies.keys.place}"))
+    if copies.vault is not None:
+        label = both("kho cá nhân", "vault")
+        echo(labelled(label, 18, f"{copies.vault.made:%Y-%m-%d}: {copies.vault.place}"))
 
 
+app.command("by-hand")(by_hand)
 app.command("confirm-folder")(confirm_folder)
 app.command("withdraw-folder")(withdraw_folder)
 app.command("try-folder")(try_as_caretaker)

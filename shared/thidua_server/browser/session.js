@@ -31,7 +31,8 @@ async function serverTime() {
   return Date.parse(response?.headers.get("date")) || Date.now();
 }
 
-async function signToken(origin, signer) {
+/** Return a session token for the log `origin`. */
+export async function signToken(origin, signer) {
   const exp = Math.floor(((await serverTime()) + LIFETIME_MS) / 1000);
   const { token } = await signDocument(signer, "thidua-session+jws", { aud: origin, exp });
   return token;

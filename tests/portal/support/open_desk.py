@@ -59,6 +59,7 @@ class OpenDesk(Served):
     """The URL of the voting page, which this server does not have."""
     members_only = False
     mail_from = ""
+    has_notices = False
 
     def __init__(
         self,
@@ -138,6 +139,7 @@ class OpenDesk(Served):
             voting_page=page,
             access=access,
             branding=Branding(mail_from=self.mail_from),
+            notices_dir=folder / "notices" if self.has_notices else None,
         )
 
     @override

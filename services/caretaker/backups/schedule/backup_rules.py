@@ -26,6 +26,7 @@ lazy from services.caretaker.backups.schedule.backup_state import (
     Schedule,
     Task,
     TaskState,
+    VaultCopy,
 )
 lazy from services.caretaker.health.backup_marker import BackupMarker
 
@@ -182,7 +183,9 @@ def assess_backups(
         )
     if warning := keys_copy_warning(copies, key_digests, installation):
         warnings[KEYS_NOT_COPIED] = warning
-    warnings |= _warn_of_same_disk(copies.keys, None if is_folder_elsewhere else copies.backup)
+    warnings |= _warn_of_same_disk(
+        copies.keys, copies.vault, None if is_folder_elsewhere else copies.backup
+    )
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
     hours = None if saved is None or saved > now else (now - saved) / HOUR
     return BackupReport(
@@ -190,7 +193,7 @@ def assess_backups(
     )
 
 
-def _warn_of_same_disk(*copies: BackupCopy | KeysCopy | None) -> dict[str, str]:
+def _warn_of_same_disk(*copies: BackupCopy | KeysCopy | VaultCopy | None) -> dict[str, str]:
     places = dict.fromkeys(copy.place for copy in copies if copy is not None and copy.same_disk)
     if not places:
         return {}
@@ -300,7 +303,7 @@ def _backup_copy_warning(
         )
     text = (
         both("chưa có bản sao lưu nào ở ngoài máy này", "no backup is stored off this machine")
-        + " (THIDUA_BACKUP_BUCKET_URL, backups confirm-folder)"
+        + " (second-place FOLDER)"
         if days is None
         else both(
             f"bản sao lưu ở ngoài máy này đã {days} ngày",

@@ -46,6 +46,7 @@ from services.caretaker.backups.schedule.task_process import (
     TaskRunner,
     cpu_seconds,
 )
+from services.caretaker.backups.schedule.vault_care import delete_expired_rows
 from services.caretaker.health.backup_marker import FILE as MARKER_FILE
 from services.caretaker.health.backup_marker import (
     BackupMarker,
@@ -55,6 +56,7 @@ from services.caretaker.health.backup_marker import (
 )
 from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError, reach
+from services.common.vault import VaultUnavailableError
 from thidua.file_presence import may_exist
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -330,6 +332,9 @@ class BackupScheduler:
 
     async def _back_up_vault(self, name: BackupName, schedule: Schedule, lock: int) -> None:
         folder = BackupFolder(self.settings.vault_backup_dir or self._folder.path)
+        # First, so that the new backup lacks them. Its task reports a vault that cannot be opened.
+        with suppress(VaultUnavailableError):
+            delete_expired_rows(self.settings, self._expiry_time(schedule))
         reach(folder.path, folder.create)
         try:
             await self.runner.run(("vault", str(name)), lock, folder)

@@ -43,6 +43,8 @@ class BackupScheduleSettings(Settings):
     evidence_folder: Path | None = None
     vault_url: SecretStr | None = None
     vault_backup_dir: Path | None = None
+    notices_dir: Path | None = None
+    """The folder in which the caretaker leaves notices for the authority's desk."""
 
     @property
     def interval(self) -> timedelta:

@@ -151,12 +151,24 @@ class KeysCopy(_Record):
         return bool(current) and self.commit_point is not None and self.commit_point not in current
 
 
+class VaultCopy(_Record):
+    """The operator's statement that the vault's backup with the rows ``refs``, made at ``made``, is stored at ``place``."""
+
+    made: AwareDatetime
+    place: str
+    refs: frozenset[str]
+    same_disk: bool = False
+
+
 class Copies(_Record):
     """The copies off this machine that the operator has confirmed for the log whose genesis record has the hash ``log``."""
 
     log: str
     backup: BackupCopy | None = None
     keys: KeysCopy | None = None
+    vault: VaultCopy | None = None
+    by_hand: bool = False
+    """Whether the office has decided to copy its backups by hand, instead of setting up a second place."""
 
 
 class EvidenceGaps(_Record):

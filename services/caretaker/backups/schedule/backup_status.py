@@ -15,17 +15,18 @@ from services.caretaker.backups.schedule.backup_folder import BackupFolder
 from services.caretaker.backups.schedule.backup_rules import assess_backups, warn_of_retention
 from services.caretaker.backups.schedule.backup_state import (
     BUCKET_FILE,
-    COPIES_FILE,
     EVIDENCE_FILE,
     BucketRotation,
-    Copies,
     EvidenceGaps,
     Schedule,
     read_record,
 )
+from services.caretaker.backups.schedule.copy_records import read_copies
 from services.caretaker.backups.schedule.extra_rules import last_duration, pause_after_backup
 from services.caretaker.backups.schedule.off_machine import is_on_same_disk
+from services.caretaker.backups.schedule.only_here_watch import OnlyHereWatch
 from services.caretaker.backups.schedule.uncopied import last_copied_position, last_copy_time
+from services.caretaker.backups.schedule.vault_care import warn_of_vault
 from services.caretaker.health.backup_marker import as_checked
 from services.caretaker.health.backup_report import (
     LATEST_GONE,
@@ -62,11 +63,13 @@ class BackupStatus:
         self.uncopied: Uncopied | None = None
         self._all_copied_at: datetime | None = None
         self._abandoned: Container[str] = ()
+        self._only_here = OnlyHereWatch(scheduler)
 
     async def measure(self, now: datetime) -> None:
         """Measure what needs the stores, which :meth:`report` cannot wait for."""
         live = await self.scheduler.live_log.read_contents()
         self.uncopied = await measure_uncopied(self.scheduler, live, now)
+        await self._only_here.update(live, self.uncopied)
         if live is not None:
             with suppress(*_UNREADABLE):
                 find = partial(_find_abandoned, self.scheduler, live, now)
@@ -82,7 +85,10 @@ class BackupStatus:
             # A sandbox's entries can have arrival times long before they were written.
             if self._all_copied_at is not None and self._all_copied_at <= now:
                 waiting_since = max(waiting_since, self._all_copied_at)
-        return report_backups(self.scheduler, now, waiting_since, self._abandoned)
+        report = report_backups(self.scheduler, now, waiting_since, self._abandoned)
+        problems = report.problems | self._only_here.problems(now)
+        warnings = self._only_here.warnings() | report.warnings
+        return report.model_copy(update={"problems": problems, "warnings": warnings})
 
 
 def report_backups(
@@ -98,14 +104,18 @@ def report_backups(
     backups that the log does not continue.
     """
     try:
-        return read_folder(
+        report = read_folder(
             scheduler, partial(_read_report, scheduler, now, waiting_since, abandoned)
         )
+        settings = scheduler.settings
+        copies = read_folder(scheduler, partial(read_copies, settings.home, settings.backup_dir))
     except (WrongFolderError, FolderSilentError) as error:
         return BackupReport(problems={STATE_UNKNOWN: message_of(error)})
     except OSError as error:
         message = both("không đọc được trạng thái sao lưu", "cannot read the state of the backups")
         return BackupReport(problems={STATE_UNKNOWN: concat(message, ": ", error)})
+    warnings = report.warnings | warn_of_vault(settings, copies.vault, now)
+    return report.model_copy(update={"warnings": warnings})
 
 
 def read_folder[T](scheduler: BackupScheduler, read: Callable[[], T]) -> T:
@@ -133,7 +143,7 @@ def _read_report(
     report = assess_backups(
         schedule,
         scheduler.read_latest(schedule),
-        _read_copies(scheduler, schedule),
+        read_copies(scheduler.settings.home, scheduler.settings.backup_dir),
         _read_key_digests(scheduler, installation),
         settings.interval,
         now,
@@ -295,12 +305,6 @@ def _read_copied_position(
     return last_copied_position(
         live,
         schedule,
-        _read_copies(scheduler, schedule),
+        read_copies(scheduler.settings.home, scheduler.settings.backup_dir),
         is_folder_elsewhere=is_confirmed(scheduler.settings.home),
     )
-
-
-def _read_copies(scheduler: BackupScheduler, schedule: Schedule) -> Copies:
-    folder = scheduler.settings.backup_dir
-    stored = folder and read_record(Copies, folder / COPIES_FILE, schedule.log)
-    return stored or Copies(log=schedule.log)

@@ -57,6 +57,7 @@ from services.common.installation.exits import VERIFICATION_ERRORS, exit_on_erro
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import POLICY_FILE, RECORD
 from services.common.installation.redaction import redact_secrets
+from services.common.vault import is_vault_absent
 from thidua.atomic_files import sync_folders
 from thidua.cli.terminal import echo
 from thidua.clock import WallClock
@@ -282,10 +283,9 @@ def _read_expiry_time(folder: Path, identifier: str, now: datetime) -> ExpiryTim
 
 def back_up_vault(url: str, folder: Path, name: BackupName) -> None:
     """Back up the vault into *folder* and read the copy back. A vault that was never created is skipped."""
-    address = parse_database_url(url)
-    if address.get_backend_name() == "sqlite" and not exists(Path(address.database or "")):
+    if is_vault_absent(url):
         if BackupFolder(folder).names():
-            raise VaultMissingError(Path(address.database or ""))
+            raise VaultMissingError(Path(parse_database_url(url).database or ""))
         return
     draft = folder / WORK_FOLDER / str(name)
     write_vault_backup(url, draft)

@@ -2,9 +2,10 @@
 
 from collections.abc import Sequence
 from functools import cached_property, partial
+from pathlib import Path
 from typing import Annotated, Any, Final
 
-from fastapi import APIRouter, Query, Response
+from fastapi import APIRouter, Query, Request, Response
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
@@ -28,6 +29,7 @@ from services.portal.features.home.cycle_view import (
 from services.portal.features.home.idle_chores import needs_holidays
 from services.portal.features.home.next_year_setup import next_year_checklist
 from services.portal.features.home.progress_cells import ProgressCells
+from services.portal.features.home.second_place import read_for_owner
 from services.portal.features.home.to_do import to_do_list
 from services.portal.features.log.judge_upgrade import pending_rule_changes
 from services.portal.features.officers.hand_over import HandOver, hand_overs
@@ -97,6 +99,7 @@ class _HomePages(DeskPages):
 
     def show_home(
         self,
+        http: Request,
         code: given.Code,
         year: YearFilter = None,
         state: Annotated[StateFilter, Query(alias="loc")] = "",
@@ -106,7 +109,7 @@ class _HomePages(DeskPages):
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             if request.source.startswith("/authorities/"):
-                return self._authority_home(request, year, state, page)
+                return self._authority_home(request, year, state, page, http.app.state.notices_dir)
             return self._unit_home(request)
 
     def show_cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
@@ -148,10 +151,20 @@ class _HomePages(DeskPages):
             )
 
     def _authority_home(
-        self, request: DeskRequest, year: int | None, state: StateFilter, page: int
+        self,
+        request: DeskRequest,
+        year: int | None,
+        state: StateFilter,
+        page: int,
+        notices_dir: Path | None,
     ) -> Response:
         code, registry_tasks = request.code, request.tasks(request.now, request.code)
         clusters = [f"{code}/{cluster}" for cluster in request.ledger.clusters(code)]
+        has_notices = (
+            notices_dir is not None
+            and code == request.ledger.root_authority
+            and not request.ledger.is_sandbox
+        )
         return self._render(
             "authority_home.html",
             f"{ROOT}/{code}",
@@ -178,6 +191,10 @@ class _HomePages(DeskPages):
             awaiting_activation=years_awaiting_activation(request)
             if code == request.ledger.root_authority
             else [],
+            has_notices=has_notices,
+            only_here=read_for_owner(request, notices_dir, self.clock.now())
+            if has_notices
+            else None,
             may_record_restore=code == request.ledger.root_authority,
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
         )

@@ -10,6 +10,7 @@ from typing import Final
 from services.common.installation.home_folder import RECORD
 from services.tools.installation.provisioning.secrets_folder import FOUNDING
 from thidua.errors import RetryError, ThiduaError
+from thidua.file_presence import may_exist
 from thidua.language import both, concat
 from thidua.operating_system import locked, sync_folder
 
@@ -126,6 +127,10 @@ class DataFolder:
     @property
     def lock_file(self) -> Path:
         return self.runtime_dir / "thidua.lock"
+
+    def find_checkout(self) -> Path | None:
+        """Return the Git working tree around the folder, in which ``git clean`` would delete it."""
+        return next((one for one in self.path.parents if may_exist(one / ".git")), None)
 
     @contextmanager
     def lock_exclusively(self) -> Iterator[None]:

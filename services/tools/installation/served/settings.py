@@ -59,6 +59,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_EVIDENCE_FOLDER": str(folder.evidence_dir),
         "THIDUA_NOTIFICATIONS_DIR": str(folder.notifications_dir),
         "THIDUA_ALERTS_DIR": str(folder.path / "alerts"),
+        "THIDUA_NOTICES_DIR": str(folder.path / "notices"),
         "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
         "THIDUA_HOME": str(folder.keys_dir),
         "THIDUA_CONFIGURATION": str(folder.settings_file) if exists(folder.settings_file) else "",

@@ -32,6 +32,7 @@ from services.tools.backing_up.backup_trust import (
     trust_commit_point,
 )
 from services.tools.backing_up.encrypted_keys import open_keys_copy
+from services.tools.backing_up.recorded_copies import record_restored_backup
 from services.tools.installation.key_files.checkpoint_key_file import (
     load_current_signer,
     store_log_keys,
@@ -229,6 +230,8 @@ def run_restore(
             redirect_stdout(sys.stderr),
         ):
             result = asyncio.run(plan.run())
+    if backup is not None and not is_rehearsal:
+        record_restored_backup(backup, home)
     document = {
         "folder": backup and str(backup),
         "commit_point": commit_point and str(commit_point.store.address),

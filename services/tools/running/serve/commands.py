@@ -14,10 +14,12 @@ from typing import Annotated, Final
 import httpx
 import typer
 
+from services.caretaker.backups.schedule.only_here_watch import ask_for_second_place
 from services.caretaker.health.assessment import HealthSnapshot, setting_problems
+from services.caretaker.health.backup_report import NO_SECOND_PLACE
 from services.caretaker.health.damage import DamagedDataError
 from services.caretaker.health.entry_points import SITE_NAME
-from services.caretaker.health.polling import parse_metrics
+from services.caretaker.health.polling import CARETAKER_STATUS, CARETAKER_STATUS_PATH, parse_metrics
 from services.common.access.mode import ACCESS, LABELS, Mode
 from services.common.access.settings import configured_mode
 from services.common.boot_clock import wait_for_clock
@@ -59,7 +61,7 @@ from services.tools.restoring.repair.lost_entries import check_log_length
 from services.tools.restoring.repair.start import check_files
 from services.tools.restoring.steps.unfinished_restore import RestoreUnfinishedError, check_finished
 from services.tools.running.serve.access import choose_mode, settle_mode
-from services.tools.running.serve.genesis import ensure_log
+from services.tools.running.serve.genesis import describe_checkout, ensure_log
 from services.tools.running.serve.supervisor import Supervisor
 from services.tools.running.serve.systemd import advice_lines, unit_for_this_user
 from thidua.atomic_files import write_whole
@@ -68,6 +70,7 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, chosen_language, echo
 from thidua.language import both, concat, join, labelled
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.settings import Settings
 lazy from services.caretaker.health.problems import Problem
 lazy from thidua.client.invitation_link import InvitationLink
 
@@ -416,14 +419,26 @@ def _without_none(settings: Mapping[str, str | None]) -> dict[str, str]:
 def _rejected_settings(folder: DataFolder, system: System) -> Iterator[Problem]:
     """Return the invalid settings for which the running processes have turned a feature off."""
     figures = {}
-    # The processes speak plain HTTP, so no certificates need to be loaded.
-    with httpx.Client(trust_env=False, verify=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)) as http:
+    with _process_client() as http:
         for name, url in _process_urls(system).items():
             # The status reports a process that does not answer.
             with suppress(httpx.HTTPError):
                 figures[name] = parse_metrics(http.get(f"{url}/metrics").raise_for_status().text)
     installation = Installation(data=str(folder.path))
     return setting_problems(HealthSnapshot(figures=figures, installation=installation))
+
+
+def _lacks_second_place(system: System) -> bool:
+    """Return whether the caretaker asks for a second place. The status repeats the request if it does not answer now."""
+    with suppress(httpx.HTTPError), _process_client() as http:
+        answer = http.get(system.url(CARETAKER) + CARETAKER_STATUS_PATH).raise_for_status()
+        return NO_SECOND_PLACE in CARETAKER_STATUS.validate_json(answer.content).backups.warnings
+    return False
+
+
+def _process_client() -> httpx.Client:
+    # The processes speak plain HTTP, so no certificates need to be loaded.
+    return httpx.Client(trust_env=False, verify=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT), timeout=30)
 
 
 def _welcome_lines(
@@ -447,6 +462,14 @@ def _welcome_lines(
     )
     yield from prepare_paper_record(folder.keys_dir)
     yield from (concat("  ! ", problem) for problem in _rejected_settings(folder, system))
+    if not Settings(origin=record.origin).is_sandbox and (checkout := folder.find_checkout()):
+        move = both(
+            "hãy dừng hệ thống, chuyển thư mục ra ngoài rồi nêu nơi mới bằng --data",
+            "stop the system, move the folder out, and name it with --data",
+        )
+        yield concat("  ! ", describe_checkout(folder.path, checkout), "; ", move)
+    if _lacks_second_place(system):
+        yield concat("  ! ", ask_for_second_place(command))
     if link is not None:
         yield ""
         yield from setup_link_lines(site, link)

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from unicodedata import normalize
 
 from dotenv import set_key
@@ -53,6 +54,25 @@ class IdentityChangedError(RejectError):
         )
 
 
+class InsideCheckoutError(RejectError):
+    """A real log would be founded in a Git working tree."""
+
+    remedy = both(
+        "Chưa lập sổ. Hãy nêu một thư mục ở ngoài, như --data ~/thidua-data, hoặc lập sổ thử bằng --origin sandbox/thu/p0.",
+        "No log was created. Name a folder outside it, such as --data ~/thidua-data, or practise with --origin sandbox/thu/p0.",
+    )
+
+    def __init__(self, folder: Path, checkout: Path) -> None:
+        super().__init__(describe_checkout(folder, checkout))
+
+
+def describe_checkout(folder: Path, checkout: Path) -> str:
+    return f"{folder}: " + both(
+        f"nằm trong kho Git {checkout}, nên git clean sẽ xóa sổ, khóa và các bản sao lưu",
+        f"is inside the Git checkout {checkout}, where git clean would delete the log, its keys and its backups",
+    )
+
+
 def ensure_log(
     folder: DataFolder,
     redis_url: str,
@@ -91,6 +111,9 @@ def ensure_log(
 
     given, link = saved | dict(options), InvitationLink()
     check_identity(given)
+    is_sandbox = ORIGIN in given and Settings(origin=given[ORIGIN]).is_sandbox
+    if not is_sandbox and (checkout := folder.find_checkout()):
+        raise InsideCheckoutError(folder.path, checkout)
     answers = given if NAME in given else ask(link, given)
     identity = complete_identity(answers)
     founded_at = saved.get(FOUNDED_AT) or founded_at

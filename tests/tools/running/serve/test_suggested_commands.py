@@ -150,6 +150,7 @@ def check(suggestion, result):
 
 def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warnings(served):
     installation, pasted = Installation(data=str(served.data), program=THIDUA), []
+    succeeded(served.admin("backups", "by-hand"))
     # The second report can name the backup that the first one asked for.
     for _ in range(2):
         folder = "khoa"

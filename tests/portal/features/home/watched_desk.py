@@ -1,0 +1,19 @@
+"""A desk to which the caretaker has reported that the log is only on this machine."""
+
+from datetime import timedelta
+
+from services.common.installation.only_here import OnlyHere, write_only_here
+from tests.portal.support.open_desk import OpenDesk
+from thidua.clock import WallClock
+
+OVERDUE = "chỉ nằm trên một máy đã 12 ngày"
+ASKED = "Chọn nơi lưu thứ hai"
+
+
+class WatchedDesk(OpenDesk):
+    has_notices = True
+
+    def report(self, protection="undecided", days=12):
+        since = WallClock().now() - timedelta(days=days, hours=1)
+        notice = OnlyHere(origin=self.founding.origin, protection=protection, copied=0, since=since)
+        write_only_here(self.keys.with_name("notices"), notice)
