@@ -72,9 +72,13 @@ x-access: &access
   THIDUA_ACCESS_FILE: /run/secrets/access
   THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
 
-# The file is empty unless a commit point is configured; see docs/operate/failover.md.
+# Both are empty unless a commit point is configured; see docs/operate/failover.md.
 x-commit-point: &commit_point
   THIDUA_COMMIT_POINT_URL_FILE: /run/secrets/commit_point_url
+  THIDUA_COMMIT_POINT_FOLDER: ${THIDUA_COMMIT_POINT_FOLDER:-}
+
+# Only this subfolder of the second place, so that the door and the judges cannot reach the backups.
+x-commit-point-folder: &commit_point_folder ${THIDUA_COMMIT_POINT_FOLDER:-no-commit-point}:${THIDUA_COMMIT_POINT_FOLDER:-/no-commit-point}${THIDUA_COMMIT_POINT_FOLDER:+:z}
 
 # Lets the health check know which containers run on this host, and under which name.
 x-layout: &layout
@@ -239,6 +243,7 @@ services:
       THIDUA_FOUNDED_AT: ${THIDUA_FOUNDED_AT:-}
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
     volumes:
+      - *commit_point_folder
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/founding:/founding:z
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/init:/run/secrets:ro,z
@@ -274,6 +279,7 @@ services:
       THIDUA_CLIENT_SUBJECT_HEADER: ${THIDUA_CLIENT_SUBJECT_HEADER:-}
       THIDUA_PAGE_ORIGINS: ${THIDUA_PAGE_ORIGINS:-}
     volumes:
+      - *commit_point_folder
       - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/door:/run/secrets:ro,z
@@ -288,6 +294,7 @@ services:
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_units
       THIDUA_SIGNING_KEY_FILE: /run/secrets/units.pem
     volumes:
+      - *commit_point_folder
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/units:/run/secrets:ro,z
     networks: [backend]
@@ -301,6 +308,7 @@ services:
       THIDUA_SIGNING_KEY_FILE: /run/secrets/ballots.pem
       THIDUA_DOOR_URL: ${THIDUA_DOOR_URL:-}
     volumes:
+      - *commit_point_folder
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/ballots:/run/secrets:ro,z
     networks: [backend, edge]
@@ -314,6 +322,7 @@ services:
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_pledges
       THIDUA_SIGNING_KEY_FILE: /run/secrets/pledges.pem
     volumes:
+      - *commit_point_folder
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/pledges:/run/secrets:ro,z
     networks: [backend]
@@ -417,6 +426,7 @@ services:
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
       THIDUA_HOME: /founding
       THIDUA_KEY_DIGESTS_FILE: /run/secrets/key_digests
+      THIDUA_CONFIGURATION: /settings/thidua.env
       THIDUA_EVIDENCE_FOLDER: /evidence
       THIDUA_NOTIFICATIONS_DIR: /notifications
       THIDUA_VAULT_URL: sqlite:////vault/vault.sqlite3
@@ -442,6 +452,7 @@ services:
     # A backup gives way to the services, which have 1024. Its process's priority counts only inside the container.
     cpu_shares: 128
     volumes:
+      - *commit_point_folder
       - alerts:/alerts
       - notices:/notices
       # Verification rebuilds the read models here, because SQLite cannot write to a network share.
@@ -458,6 +469,7 @@ services:
       - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:z
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/founding:/founding:ro,z
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/caretaker:/run/secrets:ro,z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/settings:/settings:ro,z
     # The second one hides the keys, which are stored beside the genesis record.
     tmpfs: ["/tmp:size=64m,mode=1777", "/founding/keys:size=4k,ro"]
     networks: [backend, database, edge]
@@ -562,6 +574,7 @@ services:
       REDIS_ADDRESS: ${REDIS_ADDRESS:-}
       POSTGRES_ADDRESS: ${POSTGRES_ADDRESS:-}
       STORES_INTERNAL: ${STORES_INTERNAL:-true}
+      THIDUA_COMMIT_POINT_FOLDER: ${THIDUA_COMMIT_POINT_FOLDER:-}
       # deploy/up reads it from here.
       THIDUA_UP_SECONDS: ${THIDUA_UP_SECONDS:-900}
       THIDUA_HOSTS: ${THIDUA_HOSTS:-}
@@ -676,6 +689,7 @@ services:
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities
     volumes:
+      - *commit_point_folder
       - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive
       - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence
       - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications
@@ -775,6 +789,8 @@ volumes:
   damaged: {}
   prometheus-data: {}
   last-start: {}
+  # This stays empty. It stands in for a commit point that is no folder.
+  no-commit-point: {}
   # These stay empty, unless a THIDUA_STORE_ setting names them, as it does after an upgrade from a release before 0.14.0.
   redis-data: {}
   archive: {}

@@ -167,6 +167,14 @@ def provision(
         bool,
         typer.Option(help="The judges' network has no outbound access.", envvar="STORES_INTERNAL"),
     ] = False,
+    commit_point_folder: Annotated[
+        Path | None,
+        typer.Option(help="The commit point's folder.", envvar="THIDUA_COMMIT_POINT_FOLDER"),
+    ] = None,
+    settings: Annotated[
+        Path | None,
+        typer.Option(help="The settings file, for the backups.", envvar="SETTINGS_FILE"),
+    ] = None,
     mounts: Annotated[
         bool, typer.Option(help="Also fill the folder that each container mounts.")
     ] = False,
@@ -186,7 +194,13 @@ def provision(
             check_log_name(folder, origin)
         stores = redis_address(redis), postgres_address(postgres)
         replicated = Hosts.parse(hosts, host_address)
-        check_failover_settings(folder, replicated, stores[0], is_internal=internal)
+        check_failover_settings(
+            folder,
+            replicated,
+            stores[0],
+            is_internal=internal,
+            commit_point_folder=commit_point_folder,
+        )
         secrets = SecretsFolder(folder, owned, *stores, replicated)
         access = secrets.settle_access_mode(parse_mode(os.environ.get(ACCESS))) if mounts else None
         if access and access.reason:
@@ -198,6 +212,7 @@ def provision(
             echo(name)
         if mounts:
             secrets.populate_container_folders(origin)
+            secrets.share_settings(settings)
     for path in backup_folder or ():
         try:
             reach(path, partial(prepare_application_folder, path))

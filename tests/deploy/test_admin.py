@@ -82,6 +82,21 @@ def test_a_copy_of_the_keys_gets_the_hosts_folder_the_settings_and_the_passphras
     } <= set(calls[-1])
 
 
+def test_the_second_place_or_its_parent_is_mounted_under_the_hosts_path(tmp_path):
+    share = tmp_path / "nas"
+    share.mkdir()
+    for place in (share, share / "new"):
+        result, calls = admin(tmp_path, "second-place", "--place", "/tầng 2", place)
+        assert result.returncode == 0, result.stderr
+        assert {f"{share}:{share}:rw", "--exchange"} <= set(calls[-1])
+
+
+@pytest.mark.parametrize("place", ["nas", "/backups/nas", "/no-such-mount/thidua"])
+def test_a_second_place_that_no_container_could_mount_is_refused(tmp_path, place):
+    result, calls = admin(tmp_path, "second-place", place)
+    assert (result.returncode, calls) == (2, [])
+
+
 def test_a_backup_writes_or_checks_its_keys_on_a_disk_of_the_host(tmp_path):
     usb = tmp_path / "usb"
     (usb / "old").mkdir(parents=True)

@@ -17,6 +17,7 @@ DATA = "${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}"
 TEXT = (DEPLOY / "compose.yaml").read_text(encoding="utf-8")
 # A store is shortened to its name, and mounts lose their labels.
 _SHORTENED = re.sub(r"\$\{THIDUA_STORE_\S+/stores/(\w+)\}", r"\1", TEXT)
+_SHORTENED = re.sub(r"(?<=&commit_point_folder ).*", "commit-point:/commit-point", _SHORTENED)
 COMPOSE: dict[str, Any] = yaml.safe_load(re.sub(r"[:,]z\b", "", _SHORTENED))
 SERVICES: dict[str, dict[str, Any]] = COMPOSE["services"]
 ONE_SHOT = {"init", "provision", "access", "vault", "operator", "recovery", "certificate"}
@@ -225,6 +226,8 @@ def test_the_caretaker_reads_what_it_backs_up_but_not_the_keys() -> None:
 def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> None:
     for name in set(PROCESSES) - {"caretaker"}:
         volumes = {"archive:/archive" if name == "archive" else "archive:/archive:ro"}
+        if name in {"door", *DECIDING}:
+            volumes.add("commit-point:/commit-point")
         if name == "door":
             volumes.add("evidence:/evidence")
         if name == "notifications":
@@ -237,6 +240,21 @@ def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> No
             logo = mounted.pop()
             assert (logo["target"], logo["read_only"]) == ("/logo", True)
         assert {volume for volume in mounted if "/mounts/" not in volume} == volumes
+
+
+def test_whoever_is_told_of_the_commit_point_mounts_it_unless_it_is_silent() -> None:
+    told = {
+        name
+        for name, service in SERVICES.items()
+        if "THIDUA_COMMIT_POINT_URL_FILE" in service.get("environment", ())
+    }
+    mounting = {
+        name
+        for name, service in SERVICES.items()
+        if "commit-point:/commit-point" in service["volumes"]
+    }
+    spared = yaml.safe_load((DEPLOY / "compose.no-commit-point.yaml").read_bytes())["services"]
+    assert told == mounting == spared.keys() == {"init", "door", *DECIDING, "caretaker", "operator"}
 
 
 def test_what_cannot_be_rebuilt_is_in_the_data_folder_and_labelled() -> None:
@@ -319,7 +337,7 @@ def test_every_variable_of_the_compose_file_is_in_the_example_and_a_default_is_t
     for name, kind, default in used:
         assert kind, f"{name} neither has a default nor is required"
         # These defaults stand for "no file", which the example writes as an empty value.
-        is_file = "LOGO" in name or name == "THIDUA_ENV_FILE"
+        is_file = "LOGO" in name or name in {"THIDUA_ENV_FILE", "THIDUA_COMMIT_POINT_FOLDER"}
         # Each release chooses the images of other projects.
         is_image = name.endswith("_IMAGE") and not default.startswith("thidua")
         if kind == "-" and default and not (is_file or is_image):

@@ -77,6 +77,8 @@ def test_a_host_that_becomes_a_single_machine_gets_its_former_secrets(secrets: P
         (HOSTS | {"THIDUA_HOST_ADDRESS": ""}, COMMIT_POINT, "this host's address"),
         ({"THIDUA_HOST_ADDRESS": FIRST}, COMMIT_POINT, "THIDUA_HOSTS"),
         (HOSTS | {"REDIS_ADDRESS": "redis://redis.test:6379/0"}, COMMIT_POINT, "leave it empty"),
+        (HOSTS | {"THIDUA_COMMIT_POINT_FOLDER": "/mnt/nas"}, "", "three hosts need a bucket"),
+        ({"THIDUA_COMMIT_POINT_FOLDER": "/mnt/nas"}, COMMIT_POINT, "must be empty"),
         ({"STORES_INTERNAL": "true"}, COMMIT_POINT, "set it to false"),
         ({}, "https://key:not-for-output@s3.test", "secrets/commit_point_url"),
     ],

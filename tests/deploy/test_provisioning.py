@@ -64,6 +64,15 @@ def test_a_secret_that_was_left_empty_is_made_and_the_others_are_kept(tmp_path: 
     }
 
 
+def test_the_caretaker_gets_the_current_settings_without_their_passwords(tmp_path: Path) -> None:
+    settings = tmp_path / "settings"
+    public = "THIDUA_BACKUPS=/mnt/nas\nTHIDUA_SECRETS=/srv/secrets\nTHIDUA_BACKUP_KEYS=/srv/keys\n"
+    for text in ("PAGES_PORT=1\n", f"REDIS_ADDRESS=redis://user:hunter2@redis.test/0\n{public}"):
+        settings.write_text(text)
+        SecretsFolder(tmp_path, owned=False).share_settings(settings)
+    assert (tmp_path / "mounts" / "settings" / "thidua.env").read_text() == public
+
+
 def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
     for name in ("one", "two"):
         (tmp_path / name).mkdir()

@@ -18,14 +18,13 @@ from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.reaching import reach
 from services.common.installation.suggestions import operator_command
-from services.tools.backing_up.folder_trial import try_folder
+from services.tools.backing_up.folder_trial import TRIAL_SECONDS, try_folder
 from services.tools.options import HOME, Home, SameDisk, parse_place
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.language import both, concat, labelled
 
-TRIAL_SECONDS: Final = 60.0
 _HostFolder = Annotated[Path | None, typer.Option(hidden=True)]
 """The backup folder as the operator has named it, which a container has under another path."""
 _EARLIER_BACKUPS_ELSEWHERE: Final = both(

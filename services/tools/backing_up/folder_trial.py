@@ -20,6 +20,7 @@ from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 
+TRIAL_SECONDS: Final = 60.0
 _SAMPLE: Final = b"thidua\n" * 1000
 _SAMPLE_PATH: Final = "files/sample"
 _MANUAL: Final = both(

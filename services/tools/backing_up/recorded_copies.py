@@ -34,6 +34,7 @@ from services.common.installation.key_digests import (
     secret_digests,
     split_digests,
 )
+from services.common.installation.reaching import FolderSilentError, reach
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE
 from services.common.installation.suggestions import (
     Installation,
@@ -79,6 +80,14 @@ def record_copy(plain: Path, home: Path, place: str, *, shown_as: Path, same_dis
     write_copies(copies, home, folder)
     refresh_key_digests(home)
     return copies
+
+
+def carry_copies(home: Path, old: Path, new: Path) -> None:
+    """Give the backup folder *new* the record of the copies, with those that only the folder *old* lists, if it answers."""
+    copies = read_copies(home)
+    with suppress(FolderSilentError, OSError):
+        copies = reach(old, lambda: read_copies(home, old))
+    reach(new, lambda: write_copies(copies, home, new))
 
 
 def record_restored_backup(backup: Path, home: Path) -> None:

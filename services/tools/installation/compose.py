@@ -1,21 +1,32 @@
 """The installation that Compose runs."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
 from services.common.access.mode import OPEN_UNDER_COMPOSE
 from services.common.installation.home_folder import RECORD
+from services.common.installation.private_files import write_private_file
 from services.common.installation.retired_secrets import RetiredSecrets, hash_passwords
+from services.common.installation.secret_mounts import COMMIT_POINT_FILE
 from services.common.installation.store_address import is_bundled
 from services.common.installation.suggestions import with_commands
-from services.tools.installation.protocol import BackupFolders, OperatorNeededError
-from services.tools.installation.provisioning.secrets_folder import FOUNDING
+from services.tools.installation.place_layout import VAULT_BACKUPS
+from services.tools.installation.protocol import (
+    PAUSING,
+    BackupFolders,
+    OperatorNeededError,
+    PlaceSettings,
+)
+from services.tools.installation.provisioning.secrets_folder import (
+    FOUNDING,
+    prepare_application_folder,
+)
 from services.tools.installation.repairing import Check
 from services.tools.installation.runtime.compose_host import ComposeHost, HostRequestError
-from services.tools.installation.site_settings import SettingsFileError, SiteSettings
+from services.tools.installation.site_settings import SettingsFileError, SiteSettings, setting_line
 from services.tools.installation.stores import Stores
 from thidua.cli.answers import note
 from thidua.cli.terminal import localised
@@ -131,15 +142,15 @@ class ComposeInstallation:
 
     @property
     def needs_operator(self) -> bool:
-        return self._has_several_hosts or not (self._has_own_redis and self._has_own_database)
+        return self.has_several_hosts or not (self._has_own_redis and self._has_own_database)
 
     @property
-    def _has_several_hosts(self) -> bool:
+    def has_several_hosts(self) -> bool:
         return bool((self._host.read("hosts") or "").strip())
 
     @property
     def _has_own_redis(self) -> bool:
-        return self._has_several_hosts or self._is_bundled("redis_url_operator")
+        return self.has_several_hosts or self._is_bundled("redis_url_operator")
 
     @property
     def _has_own_database(self) -> bool:
@@ -161,7 +172,7 @@ class ComposeInstallation:
         )
 
     def ask_to_start(self) -> OperatorNeededError:
-        if not self._has_several_hosts:
+        if not self.has_several_hosts:
             return OperatorNeededError(both("Chạy make up.", "Run make up."))
         copy = both(
             "Chép deploy/secrets, trừ mounts, sang từng máy khác, rồi chạy ở đó:",
@@ -213,7 +224,7 @@ class ComposeInstallation:
         return True
 
     def describe_last_steps(self) -> Iterator[str]:
-        if self._has_several_hosts:
+        if self.has_several_hosts:
             yield both(
                 "Chép founding/keys/door.pem sang các máy khác, và xóa các tệp founding/keys/root*.pem ở đó.",
                 "Copy founding/keys/door.pem to the other hosts, and delete founding/keys/root*.pem there.",
@@ -228,3 +239,45 @@ class ComposeInstallation:
                 "Đề nghị người quản trị Redis hoặc PostgreSQL bên ngoài đổi các mật khẩu, rồi ghi vào deploy/secrets.",
                 "Have the administrator of the external Redis or PostgreSQL change its passwords, and put them into deploy/secrets.",
             )
+
+    def running_redis_url(self) -> str:
+        # The script has started it.
+        return self.stores.redis_url
+
+    @contextmanager
+    def paused(self) -> Iterator[str]:
+        if not self.has_several_hosts:
+            note(PAUSING)
+            self._host.ask("pause")
+        yield self.stores.redis_url
+
+    def use_commit_point(self, settings: PlaceSettings) -> None:
+        changes = {"THIDUA_COMMIT_POINT_FOLDER": settings.folder}
+        # The judges' network has no way out otherwise.
+        self._change_settings({**changes, "STORES_INTERNAL": "false"} if settings.url else changes)
+        self._write_secret(COMMIT_POINT_FILE, settings.url)
+
+    def keep_backups_in(self, place: Path | None) -> None:
+        vault = place and place / VAULT_BACKUPS
+        self._change_settings({"THIDUA_BACKUPS": place, "THIDUA_VAULT_BACKUPS": vault})
+
+    def copy_backups_to(self, url: str) -> None:
+        self._write_secret("backup_bucket_url", url)
+
+    def make_services_folder(self, folder: Path) -> None:
+        # A share may refuse a change of owner, and give all users the same rights. The trial tells.
+        with suppress(PermissionError):
+            prepare_application_folder(folder)
+
+    def try_as_services(self, folder: Path) -> None:
+        self._host.send("trial-folder", str(folder))
+        self._host.ask("try_folder")
+
+    def _change_settings(self, changes: Mapping[str, Path | str | None]) -> None:
+        self._host.send(
+            "changes", "".join(f"{setting_line(*change)}\n" for change in changes.items())
+        )
+        self._host.ask("change_settings")
+
+    def _write_secret(self, name: str, content: str) -> None:
+        write_private_file(self.secrets / name, content)

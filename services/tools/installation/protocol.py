@@ -5,12 +5,14 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol
 
+from services.common.installation.suggestions import with_commands
 from services.tools.installation.repairing import Check
 from services.tools.installation.site_settings import SiteSettings
 from services.tools.installation.stores import Stores
-from thidua.errors import RejectError
+from thidua.errors import RejectError, StopError
 from thidua.language import Bilingual, both, concat, join
 
+PAUSING: Final = both("Đang tạm dừng việc ghi sổ…", "Pausing the recording of events…")
 _AGAIN: Final = both("Chạy lại đúng lệnh này.", "Run this same command again.")
 
 
@@ -34,6 +36,26 @@ class BackupFolders(NamedTuple):
     all: Path | None
     scheduled: Path | None
     vault: Path | None
+
+
+class PlaceSettings(NamedTuple):
+    """The two settings of the commit point, of which at most one is given."""
+
+    folder: Path | None = None
+    url: str = ""
+
+
+class NotResumedError(StopError):
+    """A change is complete, but the start or the backup after it has failed."""
+
+    def __init__(self, admin: str) -> None:
+        super().__init__(
+            both(
+                "Đã đổi thiết lập, nhưng sau đó chưa khởi động hoặc chưa sao lưu được.",
+                "The settings are changed, but the start or the backup after that has failed.",
+            )
+        )
+        self.remedy = with_commands(both("Hãy xem nguyên nhân:", "See why:"), f"{admin} status")
 
 
 class Installation(Protocol):
@@ -127,3 +149,32 @@ class Installation(Protocol):
 
     def describe_last_steps(self) -> Iterator[str]:
         """Yield what the operator must do so that the system serves with the new keys."""
+
+    @property
+    def has_several_hosts(self) -> bool: ...
+
+    def running_redis_url(self) -> str | None:
+        """Return the URL of Redis, or ``None`` if it is stopped."""
+
+    def paused(self) -> AbstractContextManager[str]:
+        """
+        Stop the services, and yield the URL of Redis. On several hosts, the operator stops and starts them.
+
+        Afterwards a system that was running starts with the new settings, and unless the block has failed, a backup
+        is made. Under Compose, both follow the end of this process.
+        """
+
+    def use_commit_point(self, settings: PlaceSettings) -> None:
+        """Replace the settings of the commit point. This and the next two need a pause."""
+
+    def keep_backups_in(self, place: Path | None) -> None:
+        """Make the scheduled backups in the folder of a second *place*, or else in the data folder."""
+
+    def copy_backups_to(self, url: str) -> None:
+        """Replace the URL of the bucket that gets copies of the backups. It may be empty."""
+
+    def make_services_folder(self, folder: Path) -> None:
+        """Create a private folder for the services' user, unless it exists."""
+
+    def try_as_services(self, folder: Path) -> None:
+        """Raise an error if the services run as another user than this process, and cannot back up to *folder*."""

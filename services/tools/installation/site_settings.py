@@ -1,6 +1,8 @@
 """The text of an installation's settings file."""
 
 import io
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final, Self
@@ -53,3 +55,21 @@ class SiteSettings:
         if line is not None:
             text = f"{text.rstrip()}\n\n{_CLOSING_COMMENT}\n{line}\n"
         return replace(self, text=text)
+
+    def changed(self, changes: Mapping[str, Path | str | None]) -> Self:
+        """Return the settings with new values. ``None`` removes a setting."""
+        names = "|".join(map(re.escape, changes))
+        kept = re.sub(rf"(?m)^ *(export +)?({names}) *=.*\n?", "", self.text).splitlines()
+        added = [setting_line(name, value) for name, value in changes.items() if value is not None]
+        # The line that closes a recovered site is said to be the last.
+        end = kept.index(_CLOSING_COMMENT) if _CLOSING_COMMENT in kept else len(kept)
+        return replace(
+            self, text="".join(f"{line}\n" for line in (*kept[:end], *added, *kept[end:]))
+        )
+
+
+def setting_line(name: str, value: Path | str | None) -> str:
+    """Return a setting's line, or only its *name* if it has no value. The value has no quotation mark."""
+    if value is None:
+        return name
+    return f"{name}='{value}'" if " " in str(value) else f"{name}={value}"

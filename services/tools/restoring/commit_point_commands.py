@@ -1,23 +1,31 @@
 """``thidua commit-point``: the commands that check the commit point, restore from it, and stop using it."""
 
 import asyncio
+import shlex
 import sys
 from collections.abc import Iterator
-from contextlib import closing, redirect_stdout
+from contextlib import ExitStack, closing, redirect_stdout
+from dataclasses import asdict
 from pathlib import Path
-from typing import Any
+from typing import Annotated, Any
 
 import typer
 
 from services.archive.store import SealedLog
 from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
+from services.caretaker.backups.schedule.off_machine import withdraw_confirmation
 from services.caretaker.backups.settings import BackupSettings
 from services.caretaker.backups.verified_log import LogToRestore, load_trust_policy
 from services.common.installation.exits import exit_on_error
+from services.common.installation.suggestions import FOLDER, with_commands
 from services.door.evidence.bucket import BucketStore
-from services.door.evidence.store import FolderStore, StoreDamagedError, copy_upload
+from services.tools.installation.choosing import enter_installation
+from services.tools.installation.place_layout import place_of
+from services.tools.installation.protocol import Installation, PlaceSettings
+from services.tools.installation.served.children import interrupt_on_signals
 from services.tools.log_access import run_with_log
 from services.tools.options import (
+    DEFAULT_DATA,
     HOME,
     ArchiveDir,
     DatabaseUrl,
@@ -26,24 +34,26 @@ from services.tools.options import (
     PolicyFile,
     RedisUrl,
 )
+from services.tools.restoring.leaving import (
+    COUNTS_AS_RESTORE,
+    ask_whether_compared,
+    can_back_up,
+    leave_commit_point,
+)
 from services.tools.restoring.options import AcceptLoss, Access, KeysFolder, Reason
 from services.tools.restoring.steps.backup_restore import run_restore
 from services.tools.restoring.steps.committed_log import (
     configured_commit_point,
-    fill_redis,
     read_committed_entries,
     require_commit_point,
 )
-from services.tools.restoring.steps.restore_files import chown_to_folder_owner
-from services.tools.restoring.steps.restore_log import running_services
-from services.tools.restoring.steps.stored_data import StillRunningError
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.cli.help import command_help
-from thidua.errors import SettingsError
 from thidua.language import both, concat, labelled
+from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.object_store import StoreAddress
+from thidua_server.service.shared_folder import FolderAddress
 lazy from thidua_server.redis_log.redis_log import RedisLog
-lazy from thidua_server.service.commit_point import CommitPoint
 
 app = typer.Typer(
     name="commit-point",
@@ -161,9 +171,9 @@ def restore(
     """
     Thôi dùng điểm chốt.
 
-    Sau đó dịch vụ không có thiết lập này lại ghi được. Hãy dừng các dịch vụ trước. Các mục Redis còn thiếu và
-    tệp kiểm chứng được chép từ kho S3, rồi thư mục ở đó được đánh dấu đã đóng. Nếu kho đã mất, chạy lệnh mà
-    không đặt THIDUA_COMMIT_POINT_URL.
+    Dùng khi nơi lưu thứ hai không trả lời mà không chờ được. Lệnh tạm dừng hệ thống, lấy về những gì máy này còn
+    thiếu và đóng điểm chốt nếu đọc được, bỏ thiết lập, rồi cho chạy tiếp. Nếu không đọc được, và sổ chưa được so với
+    nơi đó từ lần khởi động cuối, việc này được tính là một lần khôi phục.
     """
 )
 def disable(
@@ -174,82 +184,57 @@ def disable(
     policy: PolicyFile = None,
     home: Home = HOME,
     as_json: AsJson = False,
+    data: Annotated[Path | None, typer.Option(hidden=True, envvar="THIDUA_DATA")] = None,
+    exchange: Annotated[Path | None, typer.Option(hidden=True)] = None,
 ) -> None:
     """
     Stop using the commit point.
 
-    Services without the setting may then write again. Stop the services first. The entries that Redis lacks
-    and the evidence files are copied from the bucket, whose folder is then marked as closed. If the bucket is
-    lost, run this without THIDUA_COMMIT_POINT_URL.
+    Use this if the second place is silent and you cannot wait. It pauses the system, fetches what this machine lacks
+    and closes the commit point if it can be read, removes the setting, and resumes. If it cannot be read, and the log
+    has not been compared with it since the last start, this counts as a restore.
     """
-    with exit_on_error():
+    with exit_on_error(), ExitStack() as stack:
+        installation = None
+        if redis_url is None and (data or exchange):
+            interrupt_on_signals()
+            installation = enter_installation(data or DEFAULT_DATA, exchange)
+            home = installation.home
+            redis_url = installation.running_redis_url()
         settings = BackupSettings.with_overrides(
             origin="unknown", archive_dir=archive, evidence_folder=evidence
         )
         origin = load_trust_policy(policy, home, settings.archive_dir).log.name
-        with configured_commit_point(origin) as commit_point, redirect_stdout(sys.stderr):
-            document = asyncio.run(
-                run_with_log(redis_url, origin, lambda log: _disable(log, commit_point, settings))
-            )
-    show(document, _format_disabling(document), as_json=as_json)
+        is_running = installation is None or redis_url is not None
+        was_compared = is_running and ask_whether_compared(redis_url, origin)
+        if installation is not None:
+            redis_url = stack.enter_context(installation.paused())
+
+        async def leave(log: RedisLog) -> dict[str, Any]:
+            with configured_commit_point(origin) as commit_point:
+                departure = await leave_commit_point(
+                    log, commit_point, settings, home, was_compared=was_compared
+                )
+            return asdict(departure)
+
+        with redirect_stdout(sys.stderr):
+            document = asyncio.run(run_with_log(redis_url, origin, leave))
+        document["local_backups"] = False
+        if installation is not None:
+            installation.use_commit_point(PlaceSettings())
+            document["local_backups"] = _keep_backups_going(installation, settings)
+        advice = _advise_after_disabling(installation, settings)
+        show(document, (*_format_disabling(document), *advice), as_json=as_json)
 
 
-async def _disable(
-    log: RedisLog, commit_point: CommitPoint | None, settings: BackupSettings
-) -> dict[str, Any]:
-    if running := await running_services(log):
-        raise StillRunningError(running)
-    mark = await log.client.hget(log.names.offsets, "committed")
-    identity = None if commit_point is None else await asyncio.to_thread(commit_point.identity)
-    copied, failed = 0, list[str]()
-    # The setting may already name the bucket to which the log is about to be moved.
-    own = commit_point if identity and (not mark or mark.decode().startswith(identity)) else None
-    # If the folder is closed already, an interrupted run has filled Redis.
-    if own and mark and not await asyncio.to_thread(own.is_closed):
-        await fill_redis(log, own, archive=settings.archive_dir)
-    # A folder without an identity may still hold the only copies of evidence files.
-    if (own or identity is None) and (address := settings.commit_point_evidence_address):
-        copied, failed = await asyncio.to_thread(
-            _download_evidence, address, settings.evidence_folder
-        )
-    if own:
-        await asyncio.to_thread(own.mark_closed)
-    await log.client.hdel(log.names.offsets, "committed", "reserved")
-    return {
-        "position": await log.tail(),
-        "was_enabled": mark is not None,
-        "bucket_read": own is not None or copied > 0,
-        "evidence": copied,
-        "missing_evidence": failed,
-    }
-
-
-def _download_evidence(address: StoreAddress, folder: Path | None) -> tuple[int, list[str]]:
-    """Copy the bucket's evidence to *folder*; return the number of files, and the hashes of those that are unreadable."""
-    store = BucketStore(address)
-    with closing(store.bucket):
-        uses, failed = store.usage_records(), set()
-        if not uses:
-            return 0, []
-        if folder is None:
-            raise SettingsError(
-                "THIDUA_EVIDENCE_FOLDER",
-                concat(
-                    both(
-                        "cần thư mục để chép tệp kiểm chứng về",
-                        "a folder for the evidence files is needed",
-                    ),
-                    " (--evidence)",
-                ),
-            )
-        local = FolderStore(folder)
-        for use in uses:
-            try:
-                copy_upload(use, store, local, folder)
-            except StoreDamagedError, FileNotFoundError:
-                failed.add(use.sha256)
-    chown_to_folder_owner(folder)
-    return len({use.sha256 for use in uses} - failed), sorted(failed)
+def _keep_backups_going(installation: Installation, settings: BackupSettings) -> bool:
+    """Bring the backups back to this machine if they are in a second place that fails. Return whether they were."""
+    is_in_folder = isinstance(place_of(settings.commit_point_address), FolderAddress)
+    if not is_in_folder or can_back_up(installation.home):
+        return False
+    withdraw_confirmation(installation.home)
+    installation.keep_backups_in(None)
+    return True
 
 
 def _stored_evidence(address: StoreAddress | None) -> set[str]:
@@ -299,15 +284,43 @@ def _format_disabling(result: dict[str, Any]) -> Iterator[str]:
         yield concat(
             "  ! ",
             both(
-                "không đọc kho cũ, không chép tệp kiểm chứng về",
-                "the old bucket was not read, so no evidence was copied",
+                "không đọc được điểm chốt, nên chưa đóng và không chép tệp kiểm chứng về",
+                "the commit point was not read, so it is not closed and no evidence was copied",
             ),
         )
     for sha256 in result["missing_evidence"]:
         yield concat("  ! ", both("thiếu hoặc hỏng", "missing or damaged"), f": {sha256}")
-    yield (
-        both(
-            "Để trống hoặc sửa tệp secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), khởi động, rồi sao lưu và sao lại khóa; đừng khôi phục từ kho cũ nữa.",
-            "Empty or change the file secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), start the services, then make a backup and copy the keys again. Do not restore from the old bucket again.",
+    if result["counts_as_restore"]:
+        yield concat("  ! ", COUNTS_AS_RESTORE)
+    if result["local_backups"]:
+        yield concat(
+            "  ! ",
+            both(
+                "từ nay các bản sao lưu tự động chỉ ở trên máy này",
+                "the scheduled backups now stay on this machine",
+            ),
         )
+
+
+def _advise_after_disabling(
+    installation: Installation | None, settings: BackupSettings
+) -> Iterator[str]:
+    if installation is None or installation.has_several_hosts:
+        yield both(
+            "Trên mọi máy, bỏ hoặc sửa thiết lập của điểm chốt (secrets/commit_point_url hoặc THIDUA_COMMIT_POINT_FOLDER), khởi động, rồi sao lưu và sao lại khóa; đừng khôi phục từ điểm chốt cũ nữa.",
+            "On every host, remove or change the commit point's setting (secrets/commit_point_url or THIDUA_COMMIT_POINT_FOLDER), start the services, then make a backup and copy the keys again. Do not restore from the old commit point again.",
+        )
+        return
+    address = settings.commit_point_address
+    if isinstance(address, BucketAddress):
+        yield both(
+            "Hãy sao lại khóa (backups copy-keys), vì bản sao còn địa chỉ kho cũ.",
+            "Copy the keys again (backups copy-keys), because the copy names the old bucket.",
+        )
+    place = place_of(address)
+    again = f"{installation.admin} second-place {shlex.quote(str(place)) if place else FOLDER}"
+    advice = both(
+        "Các mục mới chỉ được ghi trên máy này. Khi có lại nơi lưu thứ hai, hãy chạy:",
+        "New entries are recorded only on this machine. Once you have a second place again, run:",
     )
+    yield with_commands(advice, again)

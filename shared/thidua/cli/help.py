@@ -26,7 +26,7 @@ SECTIONS: Final = {
         "Kiểm tra sổ", "Audit"
     ): "report archive verify explain replay diff export minutes paper witness",
     both("Vận hành", "Operate"): (
-        "status backup backups restore recover replace-keys repair upgrade alerts notifications doctor init log access "
+        "status second-place backup backups restore recover replace-keys repair upgrade alerts notifications doctor init log access "
         "commit-point vault parked recheck discard"
     ),
     both("Bỏ phiếu kín", "Secret ballots"): "ballot trustee",

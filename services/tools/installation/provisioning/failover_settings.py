@@ -9,6 +9,7 @@ from thidua.errors import RejectError, SettingsError
 from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.settings import parse_commit_point
 lazy from services.common.installation.store_address import StoreAddress
 lazy from services.tools.installation.provisioning.replication import Hosts
 
@@ -23,7 +24,12 @@ class HostsNotReadyError(RejectError):
 
 
 def check_failover_settings(
-    folder: Path, hosts: Hosts | None, redis: StoreAddress, *, is_internal: bool
+    folder: Path,
+    hosts: Hosts | None,
+    redis: StoreAddress,
+    *,
+    is_internal: bool,
+    commit_point_folder: Path | None = None,
 ) -> None:
     """
     Check the commit point's URL in *folder*, and that the installation is ready for *hosts*.
@@ -38,6 +44,16 @@ def check_failover_settings(
             "REDIS_ADDRESS",
             both("để trống khi có THIDUA_HOSTS", "leave it empty when THIDUA_HOSTS is set"),
         )
+    if commit_point_folder is not None:
+        if hosts:
+            raise SettingsError(
+                "THIDUA_COMMIT_POINT_FOLDER",
+                both(
+                    "ba máy cần một kho S3; hãy để trống THIDUA_HOSTS, rồi chạy deploy/admin second-place với địa chỉ kho",
+                    "three hosts need a bucket; empty THIDUA_HOSTS, and run deploy/admin second-place with the bucket's address",
+                ),
+            )
+        parse_commit_point(url, commit_point_folder)
     if hosts and not url:
         raise HostsNotReadyError(
             both(

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
+from services.caretaker.backups.manifest import SETTINGS_COPY
 from services.common.access.mode import (
     ACCESS_FILE,
     Mode,
@@ -38,6 +39,7 @@ from services.common.installation.private_files import (
     new_password,
     write_private_file,
 )
+from services.common.installation.redaction import redact_secrets
 from services.common.installation.retired_secrets import RETIRED_FILE, forget_changed_passwords
 from services.common.installation.secret_mounts import (
     COMMIT_POINT_FILE,
@@ -66,8 +68,9 @@ from services.tools.installation.provisioning.replication import (
     render_replication_users,
     render_server_files,
 )
+from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
-from thidua.file_presence import exists, glob
+from thidua.file_presence import exists, glob, is_file
 from thidua.language import both, concat
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.log_keys import LOG_KEYS
@@ -262,6 +265,19 @@ class SecretsFolder:
         """Store the log's name, and give each container a folder with the secrets that it needs."""
         self.store_log_name(origin)
         link_mounts(self.folder)
+
+    def share_settings(self, settings: Path | None) -> None:
+        """Give the caretaker the file *settings* for its backups, without any line that holds a secret."""
+        target = self.folder / MOUNTS / "settings" / SETTINGS_COPY
+        target.parent.mkdir(parents=True, exist_ok=True)
+        if settings is None or not is_file(settings):
+            target.unlink(missing_ok=True)
+            return
+        lines = settings.read_text(encoding="utf-8-sig", errors="replace").splitlines(keepends=True)
+        write_whole(
+            target, "".join(line for line in lines if redact_secrets(line) == line).encode()
+        )
+        target.chmod(READABLE)
 
     def store_log_name(self, origin: str | None) -> None:
         """Store *origin* if it is given, or else the existing log's name, or else a random one."""

@@ -128,6 +128,10 @@ class DataFolder:
     def lock_file(self) -> Path:
         return self.runtime_dir / "thidua.lock"
 
+    @property
+    def pause_file(self) -> Path:
+        return self.runtime_dir / "pause.lock"
+
     def find_checkout(self) -> Path | None:
         """Return the Git working tree around the folder, in which ``git clean`` would delete it."""
         return next((one for one in self.path.parents if may_exist(one / ".git")), None)

@@ -13,7 +13,7 @@ from services.caretaker.backups.schedule.backup_settings import BackupScheduleSe
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.backing_up.recorded_copies import check_copy_place
-from services.tools.installation.compose import ComposeInstallation
+from services.tools.installation.choosing import choose_installation
 from services.tools.installation.key_files.encrypted_copy import (
     ENCRYPTED_KEYS,
     PassphraseError,
@@ -30,8 +30,7 @@ from services.tools.installation.key_files.root_key import (
 )
 from services.tools.installation.protocol import Installation
 from services.tools.installation.served.children import interrupt_on_signals
-from services.tools.installation.served.data_folder import DataFolder, FolderInUseError
-from services.tools.installation.served.installation import ServedInstallation
+from services.tools.installation.served.data_folder import FolderInUseError
 from services.tools.keys.key_replacement import describe_last_replacement
 from services.tools.keys.replace_keys import steps
 from services.tools.keys.replace_keys.progress import Progress, Stage
@@ -98,11 +97,7 @@ def replace_keys(
     interrupt_on_signals()
     place = parse_place(place)
     folder = folder.expanduser().absolute()
-    system: Installation = (
-        ComposeInstallation(exchange)
-        if exchange
-        else ServedInstallation(DataFolder(data.expanduser().resolve()))
-    )
+    system = choose_installation(data, exchange)
     with exit_on_error():
         GenesisRecord.read(system.home)
         progress = Progress.read(system.home)

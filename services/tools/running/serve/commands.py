@@ -10,6 +10,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Annotated, Final
+from urllib.parse import urlsplit
 
 import httpx
 import typer
@@ -35,6 +36,7 @@ from services.tools.installation.runtime.proxy import serve_proxy
 from services.tools.installation.served.children import interrupt_on_signals, kill_orphans
 from services.tools.installation.served.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.installation.served.deployment import deployment
+from services.tools.installation.served.pausing import is_pause_requested, resuming
 from services.tools.installation.served.settings import (
     format_process_urls,
     has_notifications,
@@ -78,6 +80,7 @@ CARETAKER: Final = "caretaker"
 # Usage messages take the program's name from sys.argv, where it would be "-c".
 _MAIN: Final = "import sys; sys.argv[0] = 'thidua'; from thidua.cli.app import main; main()"
 _THIDUA: Final = (sys.executable, "-P", "-c", _MAIN)
+_OWN_LOCK: Final = frozenset({"recover", "replace-keys", "second-place"})
 _NOT_FOR_ADMIN: Final = frozenset({"access", "admin", "demo", "init", "serve"})
 """``access`` would grant rights on a Redis whose port and users last for one run only."""
 
@@ -210,13 +213,32 @@ def serve(
         _print_unit(folder, port, identity | network, access)
         return
     interrupt_on_signals()
-    with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
+    with suppress(KeyboardInterrupt), ExitStack() as lock:
+        lock.enter_context(folder.lock_exclusively())
         _print_status(both("Đang khởi động", "starting") + f": {folder.path}")
         if partition := (os.environ | read_settings(folder)).get(PARTITION):
             require_default_partition(partition)
         wait_for_clock(_print_status)
         FORK_SERVER.fork_from_this_process()
-        stack.enter_context(_exit_on_damage(damage_exit_code))
+        while True:
+            with _exit_on_damage(damage_exit_code):
+                port = _serve_until_paused(folder, port, identity, network, access)
+            _print_status(both("Tạm dừng cho một lệnh vận hành", "paused for an operator command"))
+            lock.close()
+            lock.enter_context(resuming(folder))
+            _print_status(both("Đang khởi động", "starting") + f": {folder.path}")
+    _print_status(both("Đã dừng", "stopped"))
+
+
+def _serve_until_paused(
+    folder: DataFolder,
+    port: int | None,
+    identity: Mapping[str, str],
+    network: dict[str, str],
+    access: Mode | None,
+) -> int | None:
+    """Run the system on the locked *folder* with its present settings, and return the site's port."""
+    with ExitStack() as stack:
         kill_orphans(folder.runtime_dir)
         stores = Stores.from_environment(repair_environment(folder))
         check_finished(folder.archive_dir, stores.installation)
@@ -267,9 +289,10 @@ def serve(
         publish_addresses()
         stack.callback(folder.addresses_file.unlink, missing_ok=True)
         Supervisor(system, _print_status, publish_addresses).run(
-            lambda: echo(join("\n", _welcome_lines(folder, system, site, mode, link)))
+            lambda: echo(join("\n", _welcome_lines(folder, system, site, mode, link))),
+            lambda: is_pause_requested(folder),
         )
-    _print_status(both("Đã dừng", "stopped"))
+    return urlsplit(local_url).port
 
 
 # A group, because it leaves the options after its first argument to the command that is run.
@@ -305,7 +328,7 @@ def _run_operator_command(
         )
     if "--help" in command:
         raise typer.Exit(_run_thidua_command(command, {}))
-    if command[0] in {"recover", "replace-keys"}:
+    if command[0] in _OWN_LOCK or command[:2] == ["commit-point", "disable"]:
         # These take the folder's lock themselves, and a rehearsal must not touch the folder.
         raise typer.Exit(_run_thidua_command(command, {"THIDUA_DATA": str(folder.path)}))
     is_restore = command[0] == "restore" or command[:2] == ["commit-point", "restore"]

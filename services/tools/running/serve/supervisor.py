@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final, NoReturn
+from typing import Final
 
 from services.tools.installation.runtime.processes import REDIS, System
 from thidua.errors import ThiduaError
@@ -82,15 +82,17 @@ class Supervisor:
         self._report = report
         self._was_ready = False
 
-    def run(self, on_ready: Callable[[], None]) -> NoReturn:
-        """Supervise until interrupted; call *on_ready* when all processes are ready for the first time."""
+    def run(
+        self, on_ready: Callable[[], None], must_pause: Callable[[], bool] = lambda: False
+    ) -> None:
+        """Supervise until interrupted or it *must_pause*; call *on_ready* when all processes are ready for the first time."""
         system, now = self._system, time.monotonic()
         children = [_ChildProcess(REDIS, system.log_file(REDIS), now)]
         for name in system.ports:
             system.launch(name)
             children.append(_ChildProcess(name, system.log_file(name), now))
         slow_at = now + SLOW_SECONDS
-        while True:
+        while not must_pause():
             for child in children:
                 self._check_child(child, time.monotonic())
                 rotate_log_file(child.log)
