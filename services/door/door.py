@@ -36,7 +36,6 @@ from services.door.responses import (
     dry_run_response,
     error_response,
     logged_event_response,
-    pending_response,
     with_validation_errors,
 )
 from thidua.clock import WallClock, from_ms, local_day
@@ -303,7 +302,8 @@ class Door:
             entry = logged.get(event.hash)
             response = self.log_reader.build_outcome_response(event.hash, entry)
             results[index] = with_validation_errors(
-                response or pending_response(event.hash, arrivals.get(event.hash)), event.jws
+                response or self.log_reader.pending_response(event.hash, arrivals.get(event.hash)),
+                event.jws,
             )
             if (
                 signed
@@ -391,7 +391,9 @@ class Door:
                 )
 
     async def _current_event_outcome(self, event_hash: str) -> Answer:
-        return await self.log_reader.event_outcome(event_hash) or pending_response(event_hash)
+        return await self.log_reader.event_outcome(event_hash) or self.log_reader.pending_response(
+            event_hash
+        )
 
 
 def _results_in_request_order[T](results: dict[int, T]) -> list[T]:

@@ -18,6 +18,7 @@ from services.door.responses import (
     logged_event_response,
     pending_response,
 )
+from thidua.client.holds import COMMIT_POINT
 from thidua.client.receipt_files import sign_arrivals
 from thidua.client.receipts import DOOR, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
@@ -68,6 +69,7 @@ class LogReader:
         self._kid: str | None = None
         self._lock = asyncio.Lock()
         self._can_fall_behind = has_commit_point or isinstance(event_log.client, ReplicatedRedis)
+        self._is_commit_failing = False
         self._run_id: str | None = None
 
     async def load_initial_state(self, index: EntryIndex) -> None:
@@ -118,6 +120,7 @@ class LogReader:
             if previous not in (None, self._run_id):
                 self.outcomes.forget_pending()
             await self.places.stored_position()
+            self._is_commit_failing = await self.log.is_commit_failing()
         if self.places.last_known_position < position:
             async with self._lock:
                 await self._index_entries(self.recent.position, [])
@@ -212,8 +215,13 @@ class LogReader:
         answer = self.outcomes.find_unlogged_response(event_hash)
         if answer is None:
             rx_ms = self.outcomes.pending_since(event_hash)
-            return None if rx_ms is None else pending_response(event_hash, rx_ms)
+            return None if rx_ms is None else self.pending_response(event_hash, rx_ms)
         return error_response(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
+
+    def pending_response(self, event_hash: str, rx_ms: int | None = None) -> Answer:
+        """Return the response for an undecided event, which says so if it waits for the commit point."""
+        waits_for = COMMIT_POINT if self._is_commit_failing else None
+        return pending_response(event_hash, rx_ms, waits_for)
 
     async def signed_receipt(self, event_hash: str) -> str | None:
         """

@@ -102,12 +102,14 @@ class Pending(_ResponseModel):
     The response for an event that is stored but not yet decided. Poll the ``receipt`` URL for the outcome.
 
     ``arrival_receipts`` holds the door's signature (a JWS) on the arrival time ``rx``. Keep it as evidence.
+    ``waits_for`` is ``commit-point`` while the server cannot reach its second place. The event keeps its ``rx``.
     """
 
     hash: EventHash
     status: Literal["pending"]
     receipt: str
     rx: str | None = None
+    waits_for: str | None = None
     arrival_receipts: list[str] | None = None
     dry_run: Literal[True] | None = None
 

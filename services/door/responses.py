@@ -37,11 +37,15 @@ def problem_details(error: NotAdmittedError) -> dict[str, Any]:
     return document
 
 
-def pending_response(event_hash: str, rx_ms: int | None = None) -> Answer:
+def pending_response(
+    event_hash: str, rx_ms: int | None = None, waits_for: str | None = None
+) -> Answer:
     """Return the 202 response, with the receipt URL, for an event that is stored but not yet decided."""
     body = {"hash": event_hash, "status": "pending", "receipt": f"/v1/receipts/{event_hash}"}
     if rx_ms is not None:
         body["rx"] = format_ms(rx_ms)
+    if waits_for is not None:
+        body["waits_for"] = waits_for
     return 202, body
 
 

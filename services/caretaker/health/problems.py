@@ -59,8 +59,8 @@ REMEDIES: Final[dict[Kind, str]] = {
     ),
     "commit-point": (
         both(
-            "Kiểm tra mạng, khóa truy cập và dung lượng của kho S3; không tắt điểm chốt.",
-            "Check the network, and the bucket's keys and quota; do not turn the commit point off.",
+            "Kiểm tra NAS hoặc kho S3, đường mạng và dung lượng; sổ sẽ tự ghi tiếp. Chỉ khi không chờ được, như đang họp hội nghị, mới chạy commit-point disable.",
+            "Check the NAS or the bucket, the network and the free space; recording resumes by itself. Run commit-point disable only if you cannot wait, as in a conference.",
         )
     ),
     "database": both(

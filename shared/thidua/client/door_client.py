@@ -21,7 +21,7 @@ from thidua.client.answers import (
     wrong_clock,
 )
 from thidua.client.client_proof import ClientProof
-from thidua.client.holds import is_signer_fault, problem_reason
+from thidua.client.holds import COMMIT_POINT, is_signer_fault, problem_reason
 from thidua.client.receipts import RECEIPT_TYP
 from thidua.client.retry_after import parse_retry_after
 from thidua.client.type_names import closest_type
@@ -226,6 +226,11 @@ class Reply:
     def is_pending(self) -> bool:
         """Whether the server has stored the event but not yet decided on it."""
         return self.outcome == "pending"
+
+    @property
+    def pending_cause(self) -> str:
+        """What a pending event waits for: :data:`COMMIT_POINT`, or else ``pending``."""
+        return COMMIT_POINT if self.document.get("waits_for") == COMMIT_POINT else "pending"
 
     @property
     def is_retryable(self) -> bool:

@@ -43,6 +43,12 @@ PENDING: Final = Hold(
         "The server has received the event, but has not decided on it yet.",
     ),
 )
+COMMIT_POINT: Final = "commit-point"
+"""The ``waits_for`` of a pending event while the server cannot reach its second place."""
+_AWAITS_COMMIT_POINT: Final = both(
+    "Máy chủ đã nhận sự kiện và giữ nguyên thời điểm nhận, nhưng chưa ghi sổ được vì nơi lưu thứ hai không trả lời. Hãy báo người vận hành; sự kiện sẽ tự được xét khi nơi đó trả lời.",
+    "The server has received the event and keeps its arrival time, but cannot record it while its second place does not answer. Tell the operator; the event is then decided by itself.",
+)
 
 
 def is_signer_fault(problem: dict[str, Any] | None) -> bool:
@@ -81,8 +87,10 @@ def problem_reason(problem: dict[str, Any]) -> str:
 
 
 def busy_hold(code: str, after: float) -> Hold:
-    """Return the hold for a temporary failure that the server did not explain."""
+    """Return the hold for a temporary failure, or for a pending event."""
     if code == PENDING.summary:
         return Hold(code, PENDING.reason, after=after)
+    if code == COMMIT_POINT:
+        return Hold(PENDING.summary, _AWAITS_COMMIT_POINT, after=after)
     busy = both("Máy chủ tạm thời chưa phục vụ được", "The server is unavailable just now")
     return Hold(code, concat(busy, f" ({code})."), after=after)

@@ -24,7 +24,7 @@ from thidua.client.door_client import (
     Publisher,
     Reply,
 )
-from thidua.client.holds import PENDING, Hold, busy_hold, hold_of, is_signer_fault
+from thidua.client.holds import Hold, busy_hold, hold_of, is_signer_fault
 from thidua.client.lost_events import reason_to_hold
 from thidua.client.neutral_names import citations_in
 from thidua.client.outbox import Item, Outbox, State, Version
@@ -634,7 +634,9 @@ class PublisherClient:
             if reply.is_pending:
                 if is_stalled:
                     progress.pending.setdefault(service, version.hash)
-                    progress.block_service(service, replace(PENDING, after=reply.retry_after))
+                    progress.block_service(
+                        service, busy_hold(reply.pending_cause, reply.retry_after)
+                    )
             elif not reply.in_log:
                 retry = reply.is_retryable or reply.document.get("code") in _CHAIN_CODES
                 if not retry:
@@ -721,7 +723,7 @@ class PublisherClient:
         if reply.status >= 500:  # noqa: PLR2004 - server error
             raise DoorBusyError(self.door.url, f"HTTP {reply.status}", reply.retry_after)
         if reply.is_pending:
-            raise DoorBusyError(self.door.url, reply.outcome, reply.retry_after)
+            raise DoorBusyError(self.door.url, reply.pending_cause, reply.retry_after)
         if not reply.in_log:
             return None
         return self._original_receipt_if_duplicate(event_hash, reply.document)

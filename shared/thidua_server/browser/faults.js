@@ -45,3 +45,15 @@ export function shown(value) {
   );
   return `'${plain.join("")}'${text.length > 40 ? "…" : ""}`;
 }
+
+const AWAITS_COMMIT_POINT = {
+  title_vi: "Đã nhận, chưa ghi sổ: nơi lưu thứ hai của máy chủ không trả lời",
+  fix_vi: "Đừng nhập lại; hãy báo người vận hành. Thời điểm nhận được giữ nguyên, và sổ tự ghi khi nơi đó trả lời.",
+  title_en: "Received, but not recorded yet: the server's second place does not answer",
+  fix_en: "Do not enter it again; tell the operator. The arrival time is kept, and recording resumes by itself.",
+};
+
+/** Return a problem's texts that explain why one of the door's `results` is pending, or undefined if none says why. */
+export function whyPending(results) {
+  return results.some((result) => result.waits_for === "commit-point") ? AWAITS_COMMIT_POINT : undefined;
+}

@@ -4,7 +4,7 @@
  * A dropped connection, a suspended computer or a second tab neither loses nor duplicates an event.
  */
 
-import { Refused, Unanswered, isKeyRefused } from "./faults.js";
+import { Refused, Unanswered, isKeyRefused, whyPending } from "./faults.js";
 import { AWAITS_TURN, LOST, awaitsRequest, reasonToHold, requeueLostEvents, wouldHitAnotherEntry } from "./lost_events.js";
 import { UNKNOWN, outboxId, pendingEvents, requestJson } from "./outbox.js";
 import { hasSession, renewSession } from "./session.js";
@@ -212,7 +212,8 @@ async function settle(given, signer) {
     }
     // The restore may have lost the key's registration too, which the authority then resends.
     if (item.wasLost && document.code === "KEY_UNKNOWN" && !item.origin.startsWith("sandbox/")) throw new Unanswered(UNKNOWN);
-    if (status === 202 || document.retryable || typeof document.code !== "string") throw new Unanswered(UNKNOWN);
+    if (status === 202) throw new Unanswered({ ...UNKNOWN, ...whyPending([document]) });
+    if (document.retryable || typeof document.code !== "string") throw new Unanswered(UNKNOWN);
     const first = document.code === "DUPLICATE_ID" ? await findEarlierReceipt(item) : null;
     return first === null ? storeOutcome(item, "refused", document) : storeOutcome(item, "recorded", first);
   }
@@ -256,6 +257,7 @@ async function submitEvent({ origin, door, token, hash }, resumed) {
   const until = Date.now() + OUTCOME_TIMEOUT_MS;
   let answer = await request("/v1/events", { method: "POST", body: token });
   while ((answer[0] === 202 || answer[1].code === "RECEIPT_UNKNOWN") && Date.now() < until) {
+    if (whyPending([answer[1]])) break;
     await new Promise((resolve) => setTimeout(resolve, 500));
     answer = await request(receipt);
   }

@@ -225,6 +225,16 @@ def test_without_a_line_nothing_is_signed_and_that_is_said(page: Page, door: Doo
     assert (told["name"], told["code"], door.bodies) == ("Unanswered", "DOOR_AWAY", [])
 
 
+def test_an_event_that_waits_for_the_second_place_says_so_and_stays_in_the_outbox(page, door):
+    pending = (202, {"status": "pending", "waits_for": "commit-point"})
+    door.turn = lambda path, _: pending if path == "/v1/events" else None
+    told = sign(page, event("e-1"))
+    assert (told["code"], "người vận hành" in told["fix"]) == ("ANSWER_PENDING", True)
+
+    door.turn = None
+    assert [one["receipt"]["position"] for one in settle(page)] == [1]
+
+
 def test_two_tabs_with_one_key_take_turns(page: Page, door: Door) -> None:
     many = "window.done = Promise.all(events.map((event) => sending.signAndSend({ door: '', origin, event }, signer)));"
     opened = "const signer = await keys.openStoredKey(root);"

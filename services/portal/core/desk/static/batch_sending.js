@@ -6,7 +6,7 @@
 
 import { keepLatestCheckpoint, seenCheckpoint } from "./checkpoint.js";
 import { fetchInTime } from "./deadline.js";
-import { Refused, Unanswered, isKeyRefused } from "./faults.js";
+import { Refused, Unanswered, isKeyRefused, whyPending } from "./faults.js";
 import { requeueLostEvents } from "./lost_events.js";
 import { keepReceipts, keepRecorded, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
@@ -53,20 +53,22 @@ const isUndecided = (result) => result.status === "pending" || (result.retryable
  */
 async function request(path, options, isFinal, problem, tell) {
   const until = Date.now() + RETRY_FOR_MS;
+  let cause;
   while (Date.now() < until) {
     let seconds = 1;
     try {
       const response = await fetchInTime(path, { ...options, credentials: "same-origin" }, REQUEST_SECONDS);
       const body = await response.json();
       if (await isFinal(body)) return { body, skew: Date.parse(response.headers.get("date")) - Date.now() || 0 };
+      cause = whyPending(body.results ?? [body]);
       seconds = Number(response.headers.get("retry-after")) || 1;
     } catch {
       // The connection dropped. Sending the same tokens again is safe.
     }
-    tell({ ...problem, ...RETRYING });
+    tell({ ...problem, ...cause, ...RETRYING });
     await pause(seconds * 1000);
   }
-  throw new Unanswered(problem);
+  throw new Unanswered({ ...problem, ...cause });
 }
 
 /** Post signed events and return their final results, or null if the request has too many for this door. */
