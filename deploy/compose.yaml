@@ -375,6 +375,8 @@ services:
       <<: [*environment, *access]
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
       THIDUA_VOTING_PAGE: ${THIDUA_VOTING_PAGE:-/}
+      # At boot, Docker ignores depends_on.
+      THIDUA_START_AFTER: projector:8000 archive:8000
       THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-${LOGO_FILE:+/logo}}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
       THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}

@@ -31,6 +31,9 @@ from thidua.log import Names
 from thidua_server.redis_log import clock_watch
 from thidua_server.redis_log.entry_index import EntryIndex
 from thidua_server.service.background import BackgroundTask
+from thidua_server.service.catching_up import (
+    wait_for_comparison,
+)
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.stream_reader import (
     REDIS_SILENT,
@@ -96,6 +99,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     @asynccontextmanager
     async def lifespan(_app: FastAPI) -> AsyncIterator[None]:
         await wait_for_redis(client, until_writable=True)
+        await wait_for_comparison(event_log)
         await door.log_reader.load_initial_state(EntryIndex(client, names))
         await door.log_reader.catch_up()
         await draining.refresh(start=False)

@@ -16,6 +16,7 @@ from services.portal.site import add_site
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.log_process import engine_from_settings, new_app
 from services.reporting.settings import ArchiveReaderSettings
+from thidua_server.service.catching_up import wait_for_listeners
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
 
@@ -33,6 +34,7 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
 
     @asynccontextmanager
     async def lifespan(app: FastAPI) -> AsyncIterator[None]:
+        await wait_for_listeners(settings.start_after)
         app.state.ledger.start_loading()
         log.info("service_started")
         try:

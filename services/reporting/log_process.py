@@ -15,6 +15,7 @@ from services.reporting.settings import ArchiveReaderSettings
 from thidua.garbage_collection import collect_seldom
 from thidua.log import Names
 from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.catching_up import wait_for_comparison, wait_for_followers
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.progress import ProgressReporter
 from thidua_server.service.settings import Settings
@@ -116,6 +117,7 @@ class LogConsumerProcess:
             event_log, {part.name: _position_getter(part) for part in self.parts}
         )
         await wait_for_redis(client, until_writable=True)
+        await wait_for_comparison(event_log)
         for part in self.parts:
             await part.prepare_to_consume()
         await position_reporter.report()
@@ -128,11 +130,14 @@ class LogConsumerProcess:
         for part in self.parts:
             tasks.add(*part.background_tasks())
         collect_seldom()
-        if hasattr(app.state, "ledger"):
-            app.state.ledger.start_loading()
-        log.info("service_started", **self.component_positions())
         try:
             async with tasks.running():
+                await wait_for_followers(
+                    event_log, lambda: min(part.position for part in self.parts)
+                )
+                if hasattr(app.state, "ledger"):
+                    app.state.ledger.start_loading()
+                log.info("service_started", **self.component_positions())
                 yield
         finally:
             await self.side.broker.stop()

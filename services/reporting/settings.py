@@ -53,6 +53,9 @@ class ArchiveReaderSettings(AccessSettings):
     notices_dir: Path | None = None
     """The folder in which the caretaker leaves notices for the authority's desk."""
 
+    start_after: Annotated[str, Field(pattern=r"^([\w.-]+:\d{1,5} *)*$")] = ""
+    """The ``host:port`` of the projector and of the archive. A starting ``web`` waits up to a minute until they have caught up."""
+
     @field_validator("site_logo")
     @classmethod
     def _require_image_file(cls, path: str) -> str:

@@ -111,13 +111,13 @@ class RedisLog:
         arguments = _build_append_script_arguments(names.prefix, request, commit)
         return await _APPEND_SCRIPT(self.client, (*keys, names.answers, names.said), arguments)
 
-    async def _commit_mark(self) -> str:
+    async def commit_mark(self) -> str:
         """Return ``<identity> <position>`` of the commit point that this log is bound to, or an empty string."""
         return str((await self.client.hget(self.names.offsets, "committed") or b"").decode())
 
     async def has_commit_point(self) -> bool:
         """Return whether every entry is stored in a bucket (the commit point) before it is appended."""
-        return bool(await self._commit_mark())
+        return bool(await self.commit_mark())
 
     async def was_compared(self) -> bool:
         """Return whether this run of Redis has been compared with the commit point. If not, it may be a snapshot that is behind."""
@@ -125,9 +125,9 @@ class RedisLog:
         return bool(compared == (await self.gate()).run_id.encode())
 
     async def is_commit_failing(self) -> bool:
-        """Return whether the judges have reported that they cannot use the commit point, so that events wait."""
+        """Return whether the judges have reported to this run of Redis that they cannot use the commit point."""
         committed, failing = await self.client.hmget(self.names.offsets, ["committed", "failing"])
-        return bool(committed and failing)
+        return bool(committed and failing and failing.decode() == (await self.gate()).run_id)
 
     async def admit(
         self,

@@ -16,6 +16,7 @@ lazy from faststream.redis import RedisBroker
 
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
+from thidua.errors import StopError
 from thidua.garbage_collection import collect_seldom
 from thidua.signing import SigningKey
 from thidua_server.redis_log import clock_watch
@@ -23,11 +24,13 @@ from thidua_server.redis_log.entry_index import EntryIndex
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.redis_log.stray_entries import StrayEntryError, blocking_id, require_issued
 from thidua_server.service.background import BackgroundTask
+from thidua_server.service.catching_up import wait_for_comparison
 from thidua_server.service.committing_log import CommittingLog
 from thidua_server.service.decoders import InboxBatch
 from thidua_server.service.in_order import SEVERAL, OrderedReader
 from thidua_server.service.loop import DecisionLoop
 from thidua_server.service.metrics import CONTENT_TYPE
+from thidua_server.service.place_errors import PlaceUnavailableError
 from thidua_server.service.progress import ProgressReporter
 from thidua_server.service.settings import Settings
 from thidua_server.service.stream_reader import REDIS_SILENT, wait_for_redis, why_not_ready
@@ -183,6 +186,11 @@ def service_app(
     @asynccontextmanager
     async def lifespan() -> AsyncIterator[None]:
         await wait_for_redis(event_log.client, until_writable=True)
+        if committing is not None and await committing.has_commit_point():
+            # The fault is recorded, and the background task tries again.
+            with suppress(PlaceUnavailableError, StopError):
+                await committing.synchronise()
+            await wait_for_comparison(committing)
         await handlers.start()
         inbox.rewind()
         entries.rewind()

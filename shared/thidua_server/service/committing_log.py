@@ -135,13 +135,23 @@ class CommittingLog(WholeLog):
             try:
                 with self._recording_faults():
                     await self._synchronise()
+                    is_whole = await self.was_compared() or await self._has_every_batch()
             except PlaceUnavailableError, StopError:
-                await self._report({"failing": "1"})
+                await self._report({"failing": run_id})
                 raise
             if self.fault is not None:
                 log.info("commit_point_ready", position=await self.tail())
             self.fault = None
-            await self._report({"failing": "", "compared": run_id})
+            await self._report({"failing": ""} | ({"compared": run_id} if is_whole else {}))
+
+    async def _has_every_batch(self) -> bool:
+        """Return whether Redis ends where the commit point does. If not, another judge is still filling it."""
+        tail = await self.tail()
+        last = await asyncio.to_thread(self.commit_point.last_batch_from, tail + 1)
+        if last is None or last.last <= tail:
+            return True
+        self._next_poll = 0.0
+        return False
 
     async def _synchronise(self) -> None:
         self._next_poll = time.monotonic() + POLL_SECONDS
@@ -222,8 +232,8 @@ class CommittingLog(WholeLog):
     async def _mark_and_tail(self) -> tuple[str, int]:
         """Return the commit point's mark in Redis and the log's last position, both from the same moment."""
         while True:
-            mark, tail = await self._commit_mark(), await self.tail()
-            if mark == await self._commit_mark():
+            mark, tail = await self.commit_mark(), await self.tail()
+            if mark == await self.commit_mark():
                 return mark, tail
 
     async def _compare_and_upload(self, mark: str, tail: int) -> None:

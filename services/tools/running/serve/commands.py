@@ -64,6 +64,7 @@ from services.tools.restoring.repair.start import check_files
 from services.tools.restoring.steps.unfinished_restore import RestoreUnfinishedError, check_finished
 from services.tools.running.serve.access import choose_mode, settle_mode
 from services.tools.running.serve.genesis import describe_checkout, ensure_log
+from services.tools.running.serve.place_warning import describe_unreachable_place
 from services.tools.running.serve.supervisor import Supervisor
 from services.tools.running.serve.systemd import advice_lines, unit_for_this_user
 from thidua.atomic_files import write_whole
@@ -270,6 +271,8 @@ def _serve_until_paused(
             os.environ.get(FOUNDED_AT, ""),
             configured_mode(os.environ),
         )
+        for line in describe_unreachable_place(folder):
+            _print_status(line)
         mode = access or settle_mode(folder, os.environ, _print_status)
         system.environment = service_environment(folder) | {PUBLIC_URL: site}
         system.environment |= {ACCESS: mode, f"{ACCESS}_FILE": ""}
