@@ -23,10 +23,12 @@ from services.caretaker.backups.schedule.backup_status import BackupStatus
 from services.caretaker.backups.schedule.own_thread import run_in_own_thread
 from services.caretaker.health.polling import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from services.caretaker.health_watch import CHECK_SECONDS, HealthWatch
+from services.caretaker.heartbeat import HEARTBEAT_SECONDS, write_heartbeat
 from services.common.installation.retired_secrets import RetiredSecrets
 from thidua.clock import WallClock
 from thidua.language import Language
 from thidua_server.service.background import BackgroundTask
+from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.metrics import Figures
 
@@ -65,6 +67,9 @@ def create_app() -> FastAPI:
             patience=BACKUP_PATIENCE_SECONDS,
         )
     )
+    if (commit_point := CommitPoint.from_settings(settings)) is not None:
+        beat = partial(write_heartbeat, settings, commit_point, WallClock().now)
+        figures.tasks.add(BackgroundTask("heartbeat", beat, HEARTBEAT_SECONDS))
     watch = HealthWatch(
         AlertSettings.from_environment(),
         backup_status.report,

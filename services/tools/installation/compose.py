@@ -80,9 +80,11 @@ class ComposeInstallation:
             )
             raise SettingsFileError(settings.name, fault)
 
-    def closing_line(self, settings: SiteSettings) -> str | None:  # noqa: ARG002 - only Compose knows how it reads them
+    def closing_line(self, settings: SiteSettings) -> str | None:
         services = self._host.read("services")
-        if services is not None and "proxy" not in services.split():
+        # Only Compose knows how it reads the settings, but those of a backup may be newer than the ones that it has read.
+        has_tls = "tls" in settings.values.get("COMPOSE_PROFILES", "")
+        if services is not None and "proxy" not in services.split() and not has_tls:
             return None
         return f"TLS_ADDRESS={LOOPBACK}"
 

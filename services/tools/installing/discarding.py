@@ -34,7 +34,13 @@ from thidua.file_presence import is_file, walk
 from thidua.language import both, concat, labelled
 from thidua.log import Names, read_entry
 from thidua_server.redis_log.redis_log import RedisLog
-from thidua_server.service.commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
+from thidua_server.service.commit_point import (
+    CLOSED,
+    HEARTBEAT,
+    IDENTITY,
+    CommitPoint,
+    CommitPointError,
+)
 from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 PAGE: Final = 1000
@@ -211,7 +217,7 @@ def _delete_commit_point(commit_point: CommitPoint) -> None:
     """Delete the evidence, then the log from its end, so that an interrupted run leaves a log that is recognised."""
     bucket = commit_point.store
     batches = sorted(bucket.names("log/"), reverse=True)
-    for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, CLOSED, IDENTITY):
+    for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, HEARTBEAT, CLOSED, IDENTITY):
         bucket.delete(name)
 
 

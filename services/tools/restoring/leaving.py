@@ -2,7 +2,7 @@
 
 import asyncio
 import os
-from contextlib import closing, suppress
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -12,27 +12,20 @@ from services.caretaker.backups.destination import WrongFolderError, require_fol
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.settings import BackupSettings
 from services.common.installation.reaching import FolderSilentError, reach
-from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import (
-    FileUsageRecord,
-    FolderStore,
-    StoreDamagedError,
     StoreUnavailableError,
-    copy_upload,
 )
 from services.tools.log_access import run_with_log
 from services.tools.restoring.steps.committed_log import fill_redis
-from services.tools.restoring.steps.restore_files import chown_to_folder_owner
+from services.tools.restoring.steps.committed_restore import download_evidence
 from services.tools.restoring.steps.restore_log import running_services
 from services.tools.restoring.steps.stored_data import StillRunningError
 from thidua.atomic_files import write_whole
 from thidua.cli.answers import note
-from thidua.errors import SettingsError
 from thidua.file_presence import exists
-from thidua.language import both, concat, message_of
+from thidua.language import both, message_of
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.commit_point import CommitPoint, CommitPointError
-from thidua_server.service.object_store import StoreAddress
 from thidua_server.service.place_errors import PlaceUnavailableError
 
 LEFT_FILE: Final = "left-commit-points"
@@ -100,7 +93,7 @@ async def leave_commit_point(
             # A folder without an identity may still hold the only copies of evidence files.
             if (is_own or identity is None) and (address := settings.commit_point_evidence_address):
                 departure.evidence, departure.missing_evidence = await asyncio.to_thread(
-                    _download_evidence, address, settings.evidence_folder
+                    download_evidence, address, settings.evidence_folder
                 )
             if is_own:
                 await asyncio.to_thread(commit_point.mark_closed)
@@ -143,37 +136,3 @@ def can_back_up(home: Path) -> bool:
         require_folder(home, folder)
         return reach(folder, lambda: os.access(folder, os.W_OK))
     return False
-
-
-def _download_evidence(address: StoreAddress, folder: Path | None) -> tuple[int, list[str]]:
-    """Copy the commit point's evidence to *folder*; return the number of files, and the hashes of those that are unreadable."""
-    store = BucketStore(address)
-    with closing(store.bucket):
-        uses, failed = store.usage_records(), set()
-        if not uses:
-            return 0, []
-        if folder is None:
-            raise SettingsError(
-                "THIDUA_EVIDENCE_FOLDER",
-                concat(
-                    both(
-                        "cần thư mục để chép tệp kiểm chứng về",
-                        "a folder for the evidence files is needed",
-                    ),
-                    " (--evidence)",
-                ),
-            )
-        local = FolderStore(folder)
-        for use in uses:
-            try:
-                if not _has_copy(local, use):
-                    copy_upload(use, store, local, folder)
-            except StoreDamagedError, FileNotFoundError:
-                failed.add(use.sha256)
-    chown_to_folder_owner(folder)
-    return len({use.sha256 for use in uses} - failed), sorted(failed)
-
-
-def _has_copy(local: FolderStore, use: FileUsageRecord) -> bool:
-    """Return whether the door has kept this upload here too, so that the pause need not last for a download."""
-    return local.size(use.sha256) == use.size and use in local.usage_records(use.sha256)

@@ -12,8 +12,9 @@ import secrets
 from collections.abc import Generator, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
+from datetime import datetime
 from itertools import islice
-from typing import Final, Self
+from typing import Final, NamedTuple, Self
 
 from thidua.errors import StopError
 from thidua.language import both
@@ -24,6 +25,7 @@ lazy from thidua_server.service.settings import Settings
 FORMAT: Final = 1
 IDENTITY: Final = "log.json"
 CLOSED: Final = "closed"
+HEARTBEAT: Final = "heartbeat.json"
 _FOLDER: Final = "log/"
 _PARALLEL_READS: Final = 8
 _SEARCH_WINDOW: Final = 1000
@@ -83,6 +85,13 @@ class Batch:
         if not batch.entries or batch.to_bytes() != content:
             raise CommitPointError(f"{_name(first)} bị hỏng", f"{_name(first)} is damaged")
         return batch
+
+
+class Heartbeat(NamedTuple):
+    """A statement that at ``time`` the log used this commit point, and ended at ``position``."""
+
+    time: datetime
+    position: int
 
 
 class CommitPoint:
@@ -147,6 +156,26 @@ class CommitPoint:
     def reopen(self) -> None:
         """Let the log continue here, once the loss of any later entries has been recorded."""
         self.store.delete(CLOSED)
+
+    def write_heartbeat(self, heartbeat: Heartbeat) -> None:
+        """Replace the heartbeat."""
+        document = {"time": heartbeat.time.isoformat(), "position": heartbeat.position}
+        self.store.write(HEARTBEAT, json.dumps(document).encode())
+
+    def read_heartbeat(self) -> Heartbeat | None:
+        """Return the last heartbeat, or ``None`` if there is no intact one."""
+        try:
+            document = json.loads(self.store.read(HEARTBEAT) or b"")
+            return Heartbeat(datetime.fromisoformat(document["time"]), int(document["position"]))
+        except ValueError, LookupError, TypeError:
+            return None
+
+    def last_batch(self) -> Batch | None:
+        """Return the last batch, if there is any."""
+        heartbeat = self.read_heartbeat()
+        known = self.last_batch_from(heartbeat.position) if heartbeat else None
+        last = max(self._first_positions(known.first if known else 0), default=None)
+        return known if last is None else self.batch_at(last)
 
     def probe(self) -> None:
         """Raise :class:`CommitPointError` unless the bucket lets only one of several writers create an object."""

@@ -5,6 +5,7 @@ import shlex
 from collections.abc import Mapping
 from contextlib import ExitStack, suppress
 from dataclasses import replace
+from datetime import datetime
 from pathlib import Path
 from typing import Annotated, Final
 
@@ -33,6 +34,7 @@ from services.tools.restoring.recover.own_log import InstalledError, verify_own_
 from services.tools.restoring.recover.planning import Request, choose_vault_backup, make_plan
 from services.tools.restoring.recover.rehearsal_stores import stop_rehearsal, trust_certificates
 from services.tools.restoring.recover.settings_choice import choose_settings
+from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.repair.lost_entries import projected_position
 from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
@@ -84,7 +86,7 @@ class LossNotAcceptedError(ArchiveFaultError):
     """
     Lấy lại sổ, khóa hoặc thiết lập đã mất.
 
-    Lệnh xem máy còn những gì, kiểm tra, cho xem kế hoạch rồi hỏi một lần. Lệnh không thay sổ có mục mà bản sao
+    Lệnh xem máy còn những gì, kiểm tra, cho xem kế hoạch rồi hỏi xác nhận. Lệnh không thay sổ có mục mà bản sao
     lưu không có, và chạy lại được nếu bị gián đoạn. Với Compose, chạy deploy/admin recover.
     """,
     examples=[
@@ -108,8 +110,8 @@ def recover(
         str | None,
         typer.Argument(
             help=both(
-                "Một bản sao lưu, thư mục chứa nhiều bản, hoặc tên một bản trong kho S3. Mặc định: thư mục sao lưu và kho S3 của hệ thống.",
-                "One backup, a folder of them, or a name in the bucket. Default: the installation's folder and bucket.",
+                "Thư mục của nơi lưu thứ hai, một bản sao lưu, thư mục chứa nhiều bản, hoặc tên một bản trong kho S3. Mặc định: thư mục sao lưu và kho S3 của hệ thống.",
+                "The second place's folder, one backup, a folder of them, or a name in the bucket. Default: the installation's folder and bucket.",
             ),
             show_default=False,
         ),
@@ -171,6 +173,16 @@ def recover(
             ),
         ),
     ] = False,
+    heartbeat_matches: Annotated[
+        bool,
+        typer.Option(
+            "--heartbeat-matches",
+            help=both(
+                "Xác nhận máy cũ hỏng đúng lúc có tín hiệu cuối trong điểm chốt. Nếu không, coi như có thể đã mất mục.",
+                "Confirm that the old machine was lost at the commit point's last heartbeat. Otherwise entries may be lost.",
+            ),
+        ),
+    ] = False,
     accept_former_key: AcceptFormerKey = False,
     reason: Reason = "Khôi phục sau khi mất dữ liệu của máy chủ",
     policy: PolicyFile = None,
@@ -181,7 +193,7 @@ def recover(
     """
     Bring back a lost log, its keys or its settings.
 
-    The command looks at what the machine has, verifies it, shows its plan and asks once. It replaces no log with
+    The command looks at what the machine has, verifies it, shows its plan and asks. It replaces no log with
     entries that the backup lacks, and can be run again after an interruption. With Compose, run deploy/admin recover.
     """
     interrupt_on_signals()
@@ -217,6 +229,8 @@ def recover(
             keys=copy,
             backup=backup,
             settings=own,
+            leading_settings=leading,
+            accepts_loss=accept_loss,
             vault=vault and choose_vault_backup(vault),
             may_use_root_key=rehearse or not without_root_key,
             is_compose=bool(exchange),
@@ -231,10 +245,14 @@ def recover(
             _show(plan, consent, is_rehearsal=True)
             steps.rehearse(copy, plan, consent, scratch, rehearsal_redis)
         elif _agree_on(plan, site, consent, yes=yes, has_named_backup=backup is not None):
+            if plan.heartbeat is not None and not (yes or heartbeat_matches):
+                heartbeat_matches = _ask_about_heartbeat(plan.heartbeat)
+            consent = replace(consent, heartbeat_matches=heartbeat_matches)
             paths = {"--settings": settings, "--vault": vault, "--policy": policy}
             flags = {
                 "--without-root-key": without_root_key,
                 "--accept-loss": accept_loss,
+                "--heartbeat-matches": heartbeat_matches,
                 "--accept-former-key": accept_former_key,
             }
             again = _list_arguments(named, backup, paths, flags)
@@ -369,6 +387,16 @@ def _agree_on(
         echo(both("Chưa ghi gì.", "Nothing was written."))
         raise typer.Exit(1)
     return True
+
+
+def _ask_about_heartbeat(heartbeat: datetime) -> bool:
+    """Ask whether the commit point is whole. One that the log left while it was silent looks the same, but is older."""
+    moment = format_moment(heartbeat)
+    question = both(
+        f"Máy cũ ghi vào điểm chốt mỗi phút, lần cuối lúc {moment}. Máy có hỏng hoặc dừng hẳn ngay sau lúc đó không? Nếu máy còn chạy lâu hơn, có thể đã mất mục.",
+        f"The old machine wrote to the commit point every minute, last at {moment}. Was it lost or stopped just after that? If it ran on for longer, entries may be lost.",
+    )
+    return typer.confirm(localised(concat(question, " (y: ", both("có", "yes"), ")")), err=True)
 
 
 def _end_rehearsal(plan: Plan) -> None:

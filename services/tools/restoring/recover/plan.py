@@ -25,6 +25,7 @@ lazy from services.tools.restoring.recover.findings import Findings
 lazy from services.tools.restoring.recover.histories import Damaged
 lazy from services.tools.restoring.recover.lost_keys import RestoredKeys
 lazy from services.tools.restoring.recover.passed_over import PassedOver
+lazy from services.tools.restoring.recover.second_place import CommitPointEnd
 
 _WIDTH: Final = 28
 
@@ -44,7 +45,8 @@ class Plan:
     findings: Findings
     choice: Choice | None
     passed_over: PassedOver
-    commit_point: str | None
+    commit_point: CommitPointEnd | None
+    commit_folder: Path | None
     witnesses: tuple[str, ...]
     settings: SiteSettings
     usual_settings: Mapping[str, str]
@@ -61,6 +63,11 @@ class Plan:
     @property
     def may_lose(self) -> bool:
         return self.restores or self.findings.lacks_entries_in_redis
+
+    @property
+    def heartbeat(self) -> datetime | None:
+        """The time that the operator must compare with that of the loss, if the log comes from a commit point that may be whole."""
+        return self.commit_point.last_used if self.commit_point and self.restores else None
 
     @property
     def loss(self) -> str | None:
@@ -125,8 +132,13 @@ class Plan:
         yield from self._describe_loss()
         yield from self._describe_keys()
         if self.commit_point and self.may_lose:
-            rest = both("đọc đến mục cuối cùng", "read to its last entry")
-            yield _row("điểm chốt", "commit point", f"{self.commit_point}: ", rest)
+            end = self.commit_point
+            rest = both(
+                f"đọc đến mục cuối cùng, {end.position}", f"read to its last entry, {end.position}"
+            )
+            yield _row("điểm chốt", "commit point", f"{end.address}: ", rest)
+        if self.heartbeat is not None:
+            yield _row("tín hiệu cuối", "last heartbeat", format_moment(self.heartbeat))
         if self.witnesses and self.restores:
             yield _row("hỏi nhân chứng", "witnesses to ask", ", ".join(self.witnesses))
         if self.vault or (self.restores and not self.has_vault):

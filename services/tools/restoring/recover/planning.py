@@ -1,5 +1,6 @@
 """The plan of a recovery, from what the machine has and what the operator has named."""
 
+import re
 from collections.abc import Sequence
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, replace
@@ -14,8 +15,10 @@ from services.caretaker.backups.retention import BackupName, oldest_first
 from services.caretaker.backups.schedule.backup_folder import BackupFolder
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.vault_backup import read_vault_backup
+from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.backing_up.backup_trust import BackupTrust, trust_commit_point
+from services.tools.installation.place_layout import VAULT_BACKUPS
 from services.tools.installation.site_settings import SiteSettings
 from services.tools.restoring.recover.choice import (
     Choice,
@@ -28,7 +31,15 @@ from services.tools.restoring.recover.histories import Damaged, History
 from services.tools.restoring.recover.lost_keys import RestoredKeys
 from services.tools.restoring.recover.passed_over import PassedOver, find_passed_over
 from services.tools.restoring.recover.plan import Plan
-from services.tools.restoring.recover.settings_choice import choose_settings
+from services.tools.restoring.recover.second_place import (
+    FOLDER_SETTING,
+    CommitPointEnd,
+    CommitPointMissingError,
+    find_commit_folder,
+    list_places,
+    use_commit_folder,
+    with_commit_folder,
+)
 from services.tools.restoring.recover.sources import (
     BucketSource,
     FolderSource,
@@ -41,14 +52,20 @@ from services.tools.restoring.steps.committed_log import configured_commit_point
 from thidua.cli.answers import note
 from thidua.clock import WallClock
 from thidua.errors import RejectError
-from thidua.file_presence import exists, is_dir, may_exist
+from thidua.file_presence import exists, is_dir, is_file, may_exist
 from thidua.language import both, concat
 from thidua_server.service.bucket import BucketUnavailableError
+from thidua_server.service.place_errors import PlaceUnavailableError
 lazy from services.caretaker.backups.verified_log import LogToRestore
 lazy from services.tools.installation.protocol import BackupFolders
 lazy from services.tools.restoring.recover.findings import Findings
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 
+_COMPOSE_SETTINGS: Final = (SETTINGS_COPY, ".env")
+_FIXED_UNDER_COMPOSE: Final = re.compile(
+    r"COMPOSE_PROJECT_NAME|\w+_IMAGE|THIDUA_(DATA_FOLDER|SECRETS|BACKUP_KEYS|STORE_\w+)"
+)
+"""The recovery already runs with these. Nor may whoever can write to the NAS choose the images that get the keys."""
 _EXAMPLE_SETTINGS: Final = Path("/deploy/.env.example")
 
 
@@ -86,11 +103,17 @@ class NoVaultBackupError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """What the operator has named, and what the machine has. ``folders`` are its own folders of backups."""
+    """
+    What the operator has named, and what the machine has. ``folders`` are its own folders of backups.
+
+    ``leading_settings`` are the ``settings``, or else those in the copy of the keys.
+    """
 
     keys: KeysCopy
     backup: str | None
     settings: SiteSettings
+    leading_settings: SiteSettings
+    accepts_loss: bool
     vault: Path | None
     may_use_root_key: bool
     is_compose: bool
@@ -115,9 +138,14 @@ def choose_vault_backup(given: Path) -> Path:
 
 def make_plan(request: Request, scratch: Path) -> Plan:
     keys = request.keys
+    folder = _find_commit_folder(request, list_places(request.backup, request.leading_settings))
+    use_commit_folder(folder)
     with configured_commit_point(keys.origin) as commit_point:
         trust = trust_commit_point(keys.policy, keys.home, commit_point)
     choice = _choose_if_any(request, trust, scratch, has_commit_point=commit_point is not None)
+    settings = _choose_settings(request, choice)
+    folder = folder or _find_commit_folder(request, list_places(None, settings))
+    folder, end = _read_commit_point(request, settings, folder, choice)
     has_root_key = exists(keys.root_key) if choice is None else choice.has_root_key
     restored_keys = None if choice is None else choice.keys
     log = request.own_log
@@ -133,15 +161,38 @@ def make_plan(request: Request, scratch: Path) -> Plan:
         findings=request.findings,
         choice=choice,
         passed_over=_find_passed_over(request, choice, scratch),
-        commit_point=None if commit_point is None else str(commit_point.store.address),
+        commit_point=end,
+        commit_folder=folder,
         witnesses=tuple(sorted(trust.policy.witnesses)),
-        settings=_choose_settings(request, choice),
+        settings=with_commit_folder(settings, folder, is_compose=request.is_compose),
         usual_settings=SiteSettings.read(_EXAMPLE_SETTINGS).values if request.is_compose else {},
-        vault=request.vault or _find_own_vault_backup(request),
+        vault=request.vault or _find_own_vault_backup(request, folder),
         has_vault=request.has_vault,
         uses_root_key=request.may_use_root_key and has_root_key,
         restored_keys=restored_keys,
     )
+
+
+def _find_commit_folder(request: Request, places: Sequence[Path]) -> Path | None:
+    tolerated = (FolderSilentError, PlaceUnavailableError) if request.accepts_loss else ()
+    with suppress(*tolerated):
+        return find_commit_folder(places, GenesisRecord.read(request.keys.home))
+    return None
+
+
+def _read_commit_point(
+    request: Request, settings: SiteSettings, folder: Path | None, choice: Choice | None
+) -> tuple[Path | None, CommitPointEnd | None]:
+    """Return the commit point's folder and its end, without one that the log has left, and point this process at it."""
+    if folder is None and FOLDER_SETTING in settings.values and not request.accepts_loss:
+        raise CommitPointMissingError(settings.values[FOLDER_SETTING])
+    use_commit_folder(folder)
+    with configured_commit_point(request.keys.origin) as commit_point:
+        end = None if commit_point is None else CommitPointEnd.read(commit_point)
+    if folder and end and choice and end.was_left_before(choice.backup.position):
+        use_commit_folder(None)
+        return None, None
+    return folder, end
 
 
 def _sort_damaged(
@@ -180,21 +231,29 @@ def _find_passed_over(request: Request, choice: Choice | None, scratch: Path) ->
 
 
 def _choose_settings(request: Request, choice: Choice | None) -> SiteSettings:
-    settings = request.settings
-    # Without Compose, each backup has the settings, and is newer than the copy of the keys.
-    if settings.name is None and choice is not None and not request.is_compose:
-        settings = choose_settings(None, None, choice.folder / CONFIGURATION / "settings.env")
-    if settings.name is None:
-        settings = choose_settings(None, None, request.keys.folder / SETTINGS_COPY)
-    return settings
+    """Return the machine's or the named settings, or else the backup's, which are newer than those beside the keys."""
+    if request.settings.name is not None or choice is None:
+        return request.leading_settings
+    names = _COMPOSE_SETTINGS if request.is_compose else ("settings.env",)
+    for path in (choice.folder / CONFIGURATION / name for name in names):
+        if not is_file(path):
+            continue
+        latest = SiteSettings.read(path)
+        if not request.is_compose:
+            return latest
+        leading = request.leading_settings.values
+        fixed = filter(_FIXED_UNDER_COMPOSE.fullmatch, latest.values | leading)
+        return latest.changed({name: leading.get(name) for name in fixed})
+    return request.leading_settings
 
 
-def _find_own_vault_backup(request: Request) -> Path | None:
-    folder = request.folders.vault
-    if folder is None or request.has_vault:
-        return None
-    with suppress(NoVaultBackupError, FolderSilentError):
-        return reach(folder, lambda: choose_vault_backup(folder))
+def _find_own_vault_backup(request: Request, commit_folder: Path | None) -> Path | None:
+    places = [commit_folder.parent.parent] if commit_folder else []
+    places += list_places(request.backup, SiteSettings())
+    folders = [*(place / VAULT_BACKUPS for place in places), request.folders.vault]
+    for folder in () if request.has_vault else filter(None, folders):
+        with suppress(NoVaultBackupError, FolderSilentError):
+            return reach(folder, partial(choose_vault_backup, folder))
     return None
 
 

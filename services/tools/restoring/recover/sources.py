@@ -23,6 +23,7 @@ from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.retention import BackupName
 from services.caretaker.backups.vault_backup import FILE as VAULT_FILE
 from services.common.installation.home_folder import RECORD
+from services.tools.installation.place_layout import SCHEDULED
 from thidua.clock import LOCAL
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir
@@ -31,7 +32,6 @@ from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, read_inside
 lazy from services.caretaker.backups.bucket_copy import BackupBucket
 
-_SCHEDULED: Final = "scheduled"
 _PARTS: Final = (MANIFEST, REDIS, f"{ARCHIVE}/{CHECKPOINT}", f"{CONFIGURATION}/{RECORD}")
 
 
@@ -104,12 +104,12 @@ class FolderSource:
                 if not is_dir(child):
                     continue
                 os.scandir(child).close()
-                if child == self.path / _SCHEDULED:
+                if child == self.path / SCHEDULED:
                     yield from self._find_backups(child)
                 elif is_backup(child) or (has_backups_name and not exists(child / VAULT_FILE)):
                     yield child
             except OSError:
-                if has_backups_name or child == self.path / _SCHEDULED:
+                if has_backups_name or child == self.path / SCHEDULED:
                     yield child
                 else:
                     self.unreadable.append(str(child))

@@ -13,6 +13,7 @@ from sqlalchemy import make_url
 from services.caretaker.backups.settings import BackupSettings
 from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.installation.scratch import folder_for_keys
+from services.common.installation.secret_mounts import COMMIT_POINT_FILE
 from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
 from services.tools.installation.protocol import Installation
@@ -37,6 +38,7 @@ from services.tools.restoring.steps.vault_restore import restore_vault
 from thidua.atomic_files import write_whole
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, ThiduaError
+from thidua.file_presence import exists
 from thidua.language import both, concat, join
 lazy from services.caretaker.backups.verified_log import LogToRestore
 lazy from services.tools.installation.site_settings import SiteSettings
@@ -67,6 +69,7 @@ class Consent:
     reason: str
     loss: bool
     former_key: bool
+    heartbeat_matches: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,11 +114,17 @@ class Recovery:
             outcome = self._mark(outcome, stage="restoring", arguments=self.arguments)
             # Closed from the start, so that no interruption leaves the site open.
             closed = self.plan.settings.closed_by(site.closing_line(self.plan.settings))
-            with site.prepared(self.keys.install, closed) as variables:
+            with site.prepared(self._install_keys, closed) as variables:
                 os.environ.update(variables)
                 with self._undone_if_refused():
                     outcome = self._bring_back_log(outcome)
                 self._finish(self._mark(outcome, stage="restored"), closed)
+
+    def _install_keys(self, secrets: Path) -> None:
+        self.keys.install(secrets)
+        if self.plan.commit_folder is not None and exists(secrets / COMMIT_POINT_FILE):
+            # The copy of the keys is older than the move from a bucket to this folder.
+            (secrets / COMMIT_POINT_FILE).write_bytes(b"")
 
     @contextmanager
     def _undone_if_refused(self) -> Iterator[None]:
@@ -154,9 +163,10 @@ class Recovery:
 
     def _restore_log(self, outcome: Outcome) -> Outcome:
         choice = self.plan.choice
+        since = self.plan.heartbeat or (choice.backup.made if choice else None)
         outcome = self._mark(
             outcome,
-            since="?" if choice is None else format_moment(choice.backup.made),
+            since="?" if since is None else format_moment(since),
             may_have_lost=True,
             has_older_addresses=not has_addresses(self.site.stores.root / "notifications"),
         )
@@ -167,6 +177,8 @@ class Recovery:
             self.site.secrets / FOUNDING,
             root_key=self._root_key or self.scratch / "no-root-key.pem",
             replaces_log=True,
+            is_commit_point_whole=self.consent.heartbeat_matches
+            and self.plan.heartbeat is not None,
             report=partial(_format_report, both("ĐÃ KHÔI PHỤC", "RESTORED")),
         )
         return Outcome.model_validate(outcome.model_dump() | result)
@@ -194,7 +206,7 @@ class Recovery:
             # An earlier recovery may have closed the site, and only its operator opens that.
             was_interrupted = self.plan.findings.mark is not None
             site.write_settings(closed.closed_by(None) if was_interrupted else self.plan.settings)
-        surroundings = survey(site, closed, self.keys, self.named_keys)
+        surroundings = survey(site, closed, self.keys, self.named_keys, self.plan.commit_folder)
         steps = describe_next_steps(site, closed, outcome, surroundings)
         self._mark(outcome, stage="starting")
         site.finish(join("\n", ("", *steps)), can_start=outcome.can_start)

@@ -16,6 +16,7 @@ from services.common.access.mode import read_mode
 from services.common.installation.key_digests import key_digests
 from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.installation.key_files.root_key import ROOT_KEY_FILE
+from services.tools.installation.place_layout import SCHEDULED
 from services.tools.restoring.recover.next_steps import Surroundings
 from thidua.file_presence import exists
 lazy from services.tools.installation.protocol import Installation
@@ -26,7 +27,11 @@ _BACKUP_FOLDERS: Final = ("THIDUA_BACKUPS", "THIDUA_BACKUP_DIR")
 
 
 def survey(
-    site: Installation, settings: SiteSettings, keys: KeysCopy, copy: Path | None
+    site: Installation,
+    settings: SiteSettings,
+    keys: KeysCopy,
+    copy: Path | None,
+    commit_folder: Path | None,
 ) -> Surroundings:
     """
     Return what the closing list depends on. *copy* is the copy of the keys that the operator has named.
@@ -35,6 +40,9 @@ def survey(
     """
     stores = site.stores
     scheduled = site.backup_folders(settings).scheduled
+    if commit_folder is not None:
+        # Under Compose, the installation knows only the settings with which the recovery began.
+        scheduled = commit_folder.parent.parent / SCHEDULED
     identifier = log_identifier(stores.home) or ""
 
     def read_copies(folder: Path) -> Copies | None:

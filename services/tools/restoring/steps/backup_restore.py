@@ -125,6 +125,7 @@ def run_restore(
     root_key: Path | None = None,
     is_rehearsal: bool = False,
     replaces_log: bool = False,
+    is_commit_point_whole: bool = True,
     report: Callable[[dict[str, Any]], Iterable[str]] | None = None,
 ) -> dict[str, Any]:
     """
@@ -132,7 +133,8 @@ def run_restore(
 
     *root_key* is a file that is not among the keys in *home*. A rehearsal only reads the commit point and the
     witnesses, and a longer log there does not stop it. With *replaces_log*, the system need not be empty: the
-    caller has found that the backup has all of its entries. Its evidence files and mail addresses stay.
+    caller has found that the backup has all of its entries. Its evidence files and mail addresses stay. Unless
+    *is_commit_point_whole*, the log may have gone on without it, and so the restore is recorded.
     """
     if backup is not None or accept_loss:
         reason = validate_reason(reason)
@@ -223,6 +225,7 @@ def run_restore(
             decision.mode,
             is_rehearsal,
             replaces_log,
+            is_commit_point_whole and not is_closed,
         )
         # Keep the services' log output out of the command's result.
         with (
@@ -335,6 +338,7 @@ class _RestorePlan:
     access: Mode
     is_rehearsal: bool
     replaces_log: bool
+    is_commit_point_whole: bool
 
     async def run(self) -> dict[str, Any]:
         client = new_client(self.settings.redis_url.get_secret_value())
@@ -360,7 +364,7 @@ class _RestorePlan:
             # Before the log is written, so that an interrupted restore cannot leave it open.
             store_mode(self.home, self.access)
             now_ms = WallClock().now_ms()
-            may_have_lost = self.commit_point is None or self.is_closed or not is_confirmed
+            may_have_lost = not (self.commit_point and self.is_commit_point_whole and is_confirmed)
             if may_have_lost:
                 self._add_final_entries(now_ms)
             begin_restore(target.archive, self.restoration.kept.position)
@@ -427,7 +431,9 @@ class _RestorePlan:
         evidence, missing = 0, self.missing_evidence
         address = self.settings.commit_point_evidence_address
         if address is not None and self.commit_point is not None:
-            evidence, missing = complete_evidence(address, self.restoration, self.backup)
+            evidence, missing = complete_evidence(
+                address, self.restoration, self.backup, target.evidence
+            )
         elif self.backup is not None and target.evidence is not None:
             evidence = restore_evidence(self.backup, target.evidence)
         elif self.backup and self.settings.evidence_folder and exists(self.backup / EVIDENCE):

@@ -8,11 +8,23 @@ from typing import Final
 from services.archive.store import PUBLIC
 from services.caretaker.backups.evidence_copy import EVIDENCE, evidence_recorded_as_stored
 from services.door.evidence.bucket import BucketStore
-from services.door.evidence.store import FileUsageRecord, store_upload
+from services.door.evidence.store import (
+    FileUsageRecord,
+    FolderStore,
+    StoreDamagedError,
+    copy_upload,
+    store_upload,
+)
 from services.tools.restoring.steps.committed_log import read_committed_entries
-from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, copy_tree
+from services.tools.restoring.steps.restore_files import (
+    PUBLIC_FILE_MODE,
+    chown_to_folder_owner,
+    copy_tree,
+)
 from thidua.atomic_files import write_whole
+from thidua.errors import SettingsError
 from thidua.file_presence import glob
+from thidua.language import both, concat
 from thidua.log import read_entry
 from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.notes import NoteSigner, unsigned
@@ -84,12 +96,13 @@ def without_logged_events(
 
 
 def complete_evidence(
-    address: StoreAddress, restoration: LogToRestore, backup: Path | None
+    address: StoreAddress, restoration: LogToRestore, backup: Path | None, folder: Path | None
 ) -> tuple[int, tuple[str, ...]]:
     """
     Upload from the *backup* the files that the log lists but the bucket lacks. Deleted files stay deleted.
 
-    Return the number of listed files that the bucket then has, and the hashes of the missing ones.
+    The listed files are also copied into this machine's *folder*. Return the number of those that the
+    commit point has, and the hashes of the missing and the damaged ones.
     """
     listed = {file.sha256 for file in evidence_recorded_as_stored(restoration.entries(0))}
     store = BucketStore(address)
@@ -101,4 +114,40 @@ def complete_evidence(
                     for record in glob(backup / EVIDENCE / "uses" / content.name, "[!.]*.json"):
                         store_upload(store, FileUsageRecord.from_json(record.read_bytes()), content)
                         missing.discard(content.name)
+    if folder is not None:
+        missing |= listed.intersection(download_evidence(address, folder)[1])
     return len(listed - missing), tuple(sorted(missing))
+
+
+def download_evidence(address: StoreAddress, folder: Path | None) -> tuple[int, list[str]]:
+    """Copy the commit point's evidence to *folder*; return the number of files, and the hashes of those that are unreadable."""
+    store = BucketStore(address)
+    with closing(store.bucket):
+        uses, failed = store.usage_records(), set()
+        if not uses:
+            return 0, []
+        if folder is None:
+            raise SettingsError(
+                "THIDUA_EVIDENCE_FOLDER",
+                concat(
+                    both(
+                        "cần thư mục để chép tệp kiểm chứng về",
+                        "a folder for the evidence files is needed",
+                    ),
+                    " (--evidence)",
+                ),
+            )
+        local = FolderStore(folder)
+        for use in uses:
+            try:
+                if not _has_copy(local, use):
+                    copy_upload(use, store, local, folder)
+            except StoreDamagedError, FileNotFoundError:
+                failed.add(use.sha256)
+    chown_to_folder_owner(folder)
+    return len({use.sha256 for use in uses} - failed), sorted(failed)
+
+
+def _has_copy(local: FolderStore, use: FileUsageRecord) -> bool:
+    """Return whether the door has kept this upload here too, so that the pause need not last for a download."""
+    return local.size(use.sha256) == use.size and use in local.usage_records(use.sha256)

@@ -649,7 +649,7 @@ def test_with_a_commit_point_nothing_is_lost_and_a_rehearsal_only_reads_it(lost,
 
     assert f" {position}\n" in succeeded(recover(new, new.nas, "--rehearse"))
     assert objects(bucket_url) == before
-    output = succeeded(recover(new, new.nas, "--yes"))
+    output = succeeded(recover(new, new.nas, "--yes", "--heartbeat-matches"))
 
     assert (restored_end(new), "No entry was lost" in output) == (position, True)
     assert CLOSED not in (new.data / "settings.env").read_text()

@@ -25,8 +25,12 @@ def root_publisher(served):
     return Publisher(record["origin"], f"/authorities/{authority}", record["root_kid"], key)
 
 
-def record(url, publisher, name, data, subject=None):
-    """Publish an event such as ``key-revoked.v1`` about *subject*, by default the authority, and return its position."""
+def record(url, publisher, name, data, subject=None, kept=None):
+    """
+    Publish an event such as ``key-revoked.v1`` about *subject*, by default the authority, and return its position.
+
+    The signed event and its signed receipt are added to the list *kept*.
+    """
     with closing(DoorClient(url)) as door:
         door.sign_in(publisher)
         publisher.heads["units"] = door.head(publisher.kid, "units")
@@ -34,8 +38,12 @@ def record(url, publisher, name, data, subject=None):
         now = parse_instant(status["clock"]) if status.get("sandbox") else None
         kind, _, code = publisher.source.rpartition("/")
         subject = subject or (code if kind == "/authorities" else AUTHORITY)
-        reply = door.send(publisher.sign(f"thidua.units.{name}", subject, data, time=now), wait=30)
+        door.wants_signed_receipts = kept is not None
+        event = publisher.sign(f"thidua.units.{name}", subject, data, time=now)
+        reply = door.send(event, wait=30)
     assert reply.outcome == "recorded", reply.document
+    if kept is not None:
+        kept += [event, reply.document["signed_receipt"]]
     return reply.document["position"]
 
 

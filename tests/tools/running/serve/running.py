@@ -72,8 +72,7 @@ class Served:
             self.kill_all()
             kill(self._seen)
 
-    def start(self, *options, **environment):
-        """Start the command, wait until it runs or asks for the set-up, and return its output so far."""
+    def launch(self, *options, **environment):
         with (self.folder / "serve.out").open("w") as output:
             self.process = subprocess.Popen(
                 [THIDUA, "serve", "--data", self.data, "--port", str(self.port), *options],
@@ -82,6 +81,10 @@ class Served:
                 stdout=output,
                 stderr=output,
             )
+
+    def start(self, *options, **environment):
+        """Start the command, wait until it runs or asks for the set-up, and return its output so far."""
+        self.launch(*options, **environment)
         wait_until(
             lambda: (
                 re.search("Ctrl-C|do not share it|đừng gửi cho người khác", self.output())
