@@ -10,6 +10,7 @@ from contextlib import ExitStack, contextmanager
 from typing import Final
 
 from services.tools.installation.served.data_folder import DataFolder, FolderInUseError
+from thidua.file_presence import exists
 from thidua.operating_system import locked
 
 STOP_SECONDS: Final = 120.0
@@ -18,10 +19,13 @@ _POLL_SECONDS: Final = 0.1
 
 def is_pause_requested(folder: DataFolder) -> bool:
     try:
+        # Taking the lock would create its file, even in a data folder that was deleted or unmounted.
+        if not exists(folder.pause_file):
+            return False
         with locked(folder.pause_file, wait=False):
             return False
     except OSError as error:
-        # A full disk must not end the system.
+        # A failing disk must not end the system.
         return isinstance(error, BlockingIOError)
 
 
