@@ -27,7 +27,7 @@ from services.common.processes import FACTORIES, PROCESSES
 from thidua.cli.terminal import echo
 from thidua.errors import SettingsError
 from thidua.garbage_collection import collect_seldom
-from thidua.language import both, concat
+from thidua.language import both, concat, message_of
 lazy from services.common.access.mode import (  # not needed to run a service
     ACCESS,
     OPEN_UNDER_COMPOSE,
@@ -50,14 +50,17 @@ lazy from services.tools.installation.stores import Stores
 lazy from services.tools.restoring.repair.diagnosis import describe_loss
 lazy from services.tools.restoring.repair.lost_entries import check_log_length
 lazy from services.tools.restoring.repair.start import check_files
+lazy from services.tools.restoring.steps.committed_log import configured_commit_point
 lazy from services.tools.restoring.steps.unfinished_restore import (
     check_finished,  # not needed to run a service
 )
 lazy from thidua.cli.answers import MachineFaultError, fail
+lazy from thidua_server.service.commit_point import CommitPointError
 lazy from thidua_server.service.http_heads import HeadsInTime
 lazy from thidua_server.service.http_server import REQUESTS_SECONDS, Server
 lazy from thidua_server.service.logs import set_up
 lazy from thidua_server.service.optional_settings import create_without_invalid_features
+lazy from thidua_server.service.place_errors import PlaceUnavailableError
 
 PORTS: Final = {
     "door": 8081,
@@ -239,6 +242,19 @@ def check_log() -> None:
         stores = Stores.from_environment(os.environ)
         check_finished(stores.archive.folder, stores.installation)
         repair_or_stop(stores, [check_log_length], typer.echo)
+
+
+@app.command(hidden=True)
+def check_place() -> None:
+    """Print the commit point's address if it cannot be used now. ``deploy/up`` then does not wait for the judges."""
+    with exit_on_error(), configured_commit_point("unknown") as commit_point:
+        if commit_point is None:
+            return
+        try:
+            commit_point.check_open()
+        except (PlaceUnavailableError, CommitPointError) as error:
+            echo(message_of(error), err=True)
+            typer.echo(commit_point.store.address)
 
 
 @app.command(hidden=True)

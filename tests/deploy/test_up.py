@@ -36,6 +36,7 @@ case $* in
   "inspect "*"State.Error"*" c") echo "${ERROR:-}" ;;
   *" logs "*" init") echo "${INIT_LOG:-}" ;;
   *" caretaker python "*) echo "${CARETAKER_SAYS:-}" ;;
+  *" check-place") echo "${UNUSABLE:-}" ;;
   *" port "*) echo 127.0.0.1:8443 ;;
   *" printenv THIDUA_DOMAIN") echo thidua.example ;;
 esac
@@ -96,6 +97,17 @@ def test_no_service_starts_on_a_log_that_is_behind_its_read_models(tmp_path: Pat
     done, lines = up(tmp_path, refused="operator -m services check-log")
     assert done.returncode == 1
     assert not [line for line in lines if "--remove-orphans" in line]
+
+
+@pytest.mark.parametrize("unusable", ["", "https://s3.test/bucket"])
+def test_the_pages_start_without_the_judges_only_if_the_commit_point_cannot_be_used(
+    tmp_path: Path, unusable: str
+) -> None:
+    done, lines = up(tmp_path, STORES_INTERNAL="false", UNUSABLE=unusable)
+    assert done.returncode == 0, done.stderr
+    *_, awaited = (line for line in lines if " --wait " in line)
+    assert awaited.endswith("door web site proxy" if unusable else "--remove-orphans")
+    assert ("may be outdated" in done.stderr) == bool(unusable)
 
 
 def test_a_redis_that_knows_another_operator_reads_its_users_anew(tmp_path: Path) -> None:
