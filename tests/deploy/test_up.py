@@ -25,7 +25,8 @@ case $* in
   *" config --format json")
     printf '  "%s": "%s",\n' name "${PROJECT:-thidua}" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
       THIDUA_UP_SECONDS 1200 THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}"
-    printf '  "source": "%s",\n  "target": "%s",\n' "$HERE/data" /installation "$HERE/data/secrets" /secrets ;;
+    printf '  "source": "%s",\n  "target": "%s",\n' "$HERE/data" /installation "$HERE/data/secrets" /secrets \
+      "${ARCHIVE:-$HERE/data/stores/archive}" /archive ;;
   "info "*) echo "${DOCKER_ROOT:-/var/lib/docker}" ;;
   "volume ls --quiet") echo "${VOLUME:-}" ;;
   "network inspect "*" thidua_backend") echo true ;;
@@ -288,3 +289,15 @@ def test_a_start_asks_for_a_second_place_while_the_caretaker_does(tmp_path, warn
     done, told = up(tmp_path, CARETAKER_SAYS=f'{{"warnings":{{"{warning}":"…"}}}}')
     assert ("backups by-hand" in done.stderr) is (warning == NO_SECOND_PLACE)
     assert any(f":8000{CARETAKER_STATUS_PATH}" in line for line in told)
+
+
+@pytest.mark.parametrize("options", [(), ("--in-place",)])
+def test_data_in_a_volume_is_moved_first_and_a_refused_move_does_not_stop_the_start(
+    tmp_path, options
+):
+    # The stand-in's containers never stop, so the move refuses.
+    done, told = up(tmp_path, *options, ARCHIVE="archive")
+    assert done.returncode == 0, done.stderr
+    is_stopped = any(line.endswith("down --remove-orphans") for line in told)
+    assert (is_stopped, "Nothing was moved" in done.stderr) == (not options, not options)
+    assert "can still delete data" in done.stderr

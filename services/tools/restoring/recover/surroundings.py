@@ -6,7 +6,8 @@ from typing import Final
 
 from services.caretaker.backups.destination import is_confirmed, log_identifier
 from services.caretaker.backups.schedule.backup_rules import keys_copy_warning
-from services.caretaker.backups.schedule.backup_state import COPIES_FILE, Copies, read_record
+from services.caretaker.backups.schedule.backup_state import Copies
+from services.caretaker.backups.schedule.copy_records import read_copies
 from services.caretaker.backups.schedule.off_machine import (
     SameDiskError,
     check_other_disk,
@@ -45,16 +46,16 @@ def survey(
         scheduled = commit_folder.parent.parent / SCHEDULED
     identifier = log_identifier(stores.home) or ""
 
-    def read_copies(folder: Path) -> Copies | None:
+    def read_folder(folder: Path) -> Copies | None:
         with suppress(SameDiskError):
             check_other_disk(folder, (stores.home, site.archive))
             resume_confirmation(stores.home, folder)
-        return read_record(Copies, folder / COPIES_FILE, identifier)
+        return read_copies(stores.home, folder)
 
     copies = None
     if scheduled is not None:
         with suppress(OSError, FolderSilentError):
-            copies = reach(scheduled, lambda: read_copies(scheduled))
+            copies = reach(scheduled, lambda: read_folder(scheduled))
     is_asked = keys_copy_warning(
         copies or Copies(log=identifier), key_digests(stores.home), stores.installation
     )

@@ -29,7 +29,7 @@ from services.tools.installing.setup.identity import (
     complete_identity,
 )
 from thidua.client.invitation_link import InvitationLink
-from thidua.errors import RejectError
+from thidua.errors import RejectError, ThiduaError
 from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.settings import Settings
@@ -54,7 +54,7 @@ class IdentityChangedError(RejectError):
         )
 
 
-class InsideCheckoutError(RejectError):
+class InsideCheckoutError(ThiduaError):
     """A real log would be founded in a Git working tree."""
 
     remedy = both(
