@@ -94,3 +94,10 @@ async def test_a_jump_of_the_clock_deletes_no_row_until_the_machine_has_run_for_
     assert "vault-rows-expired" in machine.report.warnings
     await machine.tasks_after(days=1, minutes=1)
     assert vault.last_days() == {}
+
+
+async def test_a_new_machine_backs_the_vault_up_before_it_trusts_its_clock(machine, vault):
+    vault.put(row(FIRST, keep_until=LAST_DAY))
+    machine.now = machine.now.replace(year=2031)
+    assert "vault" in await machine.tasks_after()
+    assert list(vault.last_days()) == [REFS[FIRST]]

@@ -333,8 +333,10 @@ class BackupScheduler:
     async def _back_up_vault(self, name: BackupName, schedule: Schedule, lock: int) -> None:
         folder = BackupFolder(self.settings.vault_backup_dir or self._folder.path)
         # First, so that the new backup lacks them. Its task reports a vault that cannot be opened.
-        with suppress(VaultUnavailableError):
-            delete_expired_rows(self.settings, self._expiry_time(schedule))
+        # A new schedule, as after a recovery, has no earlier date that would give a wrong clock away.
+        if schedule.tasks["vault"].saved is not None:
+            with suppress(VaultUnavailableError):
+                delete_expired_rows(self.settings, self._expiry_time(schedule))
         reach(folder.path, folder.create)
         try:
             await self.runner.run(("vault", str(name)), lock, folder)
