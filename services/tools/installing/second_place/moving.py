@@ -29,8 +29,8 @@ class LogIncompleteError(RejectError):
         )
         super().__init__(concat(f"{where}: ", fault))
         self.remedy = both(
-            f"Chưa đổi gì. Hãy lấy lại các mục đó trước bằng {installation.admin} recover; xem docs/vi/van-hanh/khoi-phuc.md.",
-            f"Nothing was changed. Bring them back first with {installation.admin} recover; see docs/operate/recover.md.",
+            f"Chưa đổi gì. Hãy lấy lại các mục đó trước bằng {installation.admin} recover; xem docs/vi/van-hanh/khoi-phuc.md. Nếu bạn đã chủ ý bỏ các mục đó khi khôi phục, hãy nêu một thư mục mới.",
+            f"Nothing was changed. Bring them back first with {installation.admin} recover; see docs/operate/recover.md. If you gave them up on purpose in a restore, name a new folder.",
         )
 
 
