@@ -228,6 +228,14 @@ class ServedInstallation:
         """Do nothing, because they run as this process's user."""
 
     def _change_settings(self, changes: Mapping[str, Path | str | None]) -> None:
+        for name, value in changes.items():
+            if value is None and self.shell.get(name):
+                note(
+                    both(
+                        f"Lưu ý: biến môi trường {name} vẫn còn hiệu lực. Hãy bỏ biến đó khỏi nơi chạy thidua serve, rồi khởi động lại.",
+                        f"Warning: the environment variable {name} still applies. Remove it where thidua serve is started, and restart that.",
+                    )
+                )
         path = self.settings_file
         settings = SiteSettings.read(path) if exists(path) else SiteSettings()
         write_whole(path, settings.changed(changes).text.encode())
