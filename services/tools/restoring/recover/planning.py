@@ -243,7 +243,13 @@ def _choose_settings(request: Request, choice: Choice | None) -> SiteSettings:
             return latest
         leading = request.leading_settings.values
         fixed = filter(_FIXED_UNDER_COMPOSE.fullmatch, latest.values | leading)
-        return latest.changed({name: leading.get(name) for name in fixed})
+        return latest.changed(
+            {
+                name: leading.get(name)
+                for name in fixed
+                if leading.get(name) != latest.values.get(name)
+            }
+        )
     return request.leading_settings
 
 
