@@ -40,6 +40,7 @@ from tests.bench.page_costs import pages_measured
 from tests.bench.parsers import uploads_parsed
 from tests.bench.peers import peers_compared
 from tests.bench.sealing import WAYS, sealed
+from tests.bench.second_place import PlaceSizes, measure_second_place
 from tests.bench.serving import measure_serve
 from tests.bench.signed_pdfs import measure_signed_pdfs
 from tests.bench.staff_titles import titles_measured
@@ -67,6 +68,7 @@ LONG: Final = (
     "parsers",
     "feed",
     "commit-point",
+    "second-place",
     "rate",
     "signed-pdf",
     "hall",
@@ -167,6 +169,11 @@ def main() -> int:
             if "commit-point" in parts:
                 load = SHORT_COMMIT_POINT if options.short else FULL_COMMIT_POINT
                 measure_commit_point(report, folder / "commit-point", load)
+            if "second-place" in parts:
+                place_sizes = (
+                    PlaceSizes(1, 10, 1000) if options.short else PlaceSizes(3, 60, 100_000)
+                )
+                measure_second_place(report, folder / "second-place", place_sizes)
             for part, measure in (("rate", measure_rate), ("watching", measure_watching)):
                 if part in parts:
                     load = SHORT_COMMIT_POINT if options.short else FULL_RATE

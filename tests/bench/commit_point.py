@@ -93,7 +93,7 @@ def _take_turns(
     for run in range(sizes.runs):
         # Reversing the order cancels a steady change in the machine's speed.
         for variant in reversed(samples) if run % 2 else samples:
-            with _system_on_copy(log, folder / "run") as system:
+            with system_on_copy(log, folder / "run") as system:
                 others = {"Redis": system.valkey.pid}
                 if variant == release:
                     system.spawn = baseline.spawn
@@ -124,7 +124,7 @@ def _report_variant(report: Report, variant: str, runs: Sequence[Sample]) -> Non
 
 
 @contextmanager
-def _system_on_copy(log: PreparedLog, folder: Path) -> Iterator[System]:
+def system_on_copy(log: PreparedLog, folder: Path) -> Iterator[System]:
     """Provide a system on a copy of *log*, with only Redis running. Delete the copy unless the run fails."""
     shutil.copytree(log.folder, folder)
     valkey = RedisServer(folder / "valkey")
@@ -172,10 +172,10 @@ def _measure(
         [list(requests(events, BATCH)) for events in by_publisher(part)]
         for part in (load[: sizes.warm_up], load[sizes.warm_up : -sizes.single])
     )
-    _publish_and_wait(system, warm_up)
+    publish_and_wait(system, warm_up)
     before = {name: cpu_seconds(process) for name, process in processes.items()}
     began = time.perf_counter()
-    _publish_and_wait(system, batched)
+    publish_and_wait(system, batched)
     seconds = time.perf_counter() - began
     cpu = {
         name: (cpu_seconds(process) - before[name]) / sizes.batched * 1e6
@@ -189,7 +189,7 @@ def _measure(
     return Sample(sizes.batched / seconds, cpu, latencies)
 
 
-def _publish_and_wait(system: System, publishers: Sequence[list[tuple[str, bytes, int]]]) -> None:
+def publish_and_wait(system: System, publishers: Sequence[list[tuple[str, bytes, int]]]) -> None:
     """Send the requests of all *publishers* concurrently, and wait until every event is projected and archived."""
     with ThreadPoolExecutor(len(publishers)) as senders:
         last = max(senders.map(partial(publish, system), publishers))

@@ -29,6 +29,7 @@ from tests.deploy.profiles import prove_profiles
 from tests.deploy.recoveries import prove_recoveries
 from tests.deploy.replaced_keys import prove_replaced_keys, prove_somebody_left
 from tests.deploy.second_checkout import prove_second_checkout
+from tests.deploy.second_place import prove_second_place
 from tests.deploy.silent_share import prove_silent_share
 from tests.deploy.stack import Stack
 from tests.deploy.steps import Steps
@@ -45,6 +46,7 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "recoveries": partial(prove_recoveries, release="c138cd2b"),
     "lost-checkout": prove_lost_checkout,
     "moved-data": partial(prove_moved_data, release="c138cd2b"),
+    "second-place": prove_second_place,
     "named-faults": prove_named_faults,
     "silent-share": prove_silent_share,
     "first-hour": prove_first_hour,

@@ -1,5 +1,5 @@
 """
-Backups on real SMB and NFS mounts. Run it as root, with an environment that every user may read.
+Backups and a second place on real SMB and NFS mounts. Run it as root, with an environment that every user may read.
 
 The shares are emptied, so give it servers that hold nothing else.
 """
@@ -8,13 +8,16 @@ import argparse
 import shlex
 import sys
 import tempfile
+from itertools import product
 from pathlib import Path
 
 from tests.deploy.steps import Steps
 from tests.shares.machine import LAYOUTS, Machine, Share
 from tests.shares.scenario import prove_share
+from tests.shares.second_place import prove_second_place
 
 PROTOCOLS = {"smb": "cifs", "nfs": "nfs4"}
+SCENARIOS = {"backups": prove_share, "second-place": prove_second_place}
 
 
 def main():
@@ -29,6 +32,7 @@ def main():
     parser.add_argument("--silence", type=shlex.split, required=True, help="silences the servers")
     parser.add_argument("--resume", type=shlex.split, required=True, help="lets them answer again")
     parser.add_argument("--layout", choices=LAYOUTS, action="append", help="by default, both")
+    parser.add_argument("--only", choices=SCENARIOS, action="append", help="by default, both")
     options = parser.parse_args()
     chosen = [protocol for protocol in PROTOCOLS if getattr(options, protocol)]
     if not chosen:
@@ -38,13 +42,16 @@ def main():
         share = Share(
             PROTOCOLS[protocol], getattr(options, protocol), options.silence, options.resume
         )
-        for layout in options.layout or LAYOUTS:
-            print(f"== {protocol}, {layout}", flush=True)
+        for layout, scenario in product(options.layout or LAYOUTS, options.only or SCENARIOS):
+            if (layout, scenario) == ("compose", "second-place"):
+                # It needs the real containers.
+                continue
+            print(f"== {protocol}, {layout}, {scenario}", flush=True)
             with (
                 tempfile.TemporaryDirectory(prefix="thidua-shares-") as name,
                 Machine.running(Path(name), share, layout) as machine,
             ):
-                prove_share(machine, steps)
+                SCENARIOS[scenario](machine, steps)
     return 0
 
 
