@@ -25,7 +25,10 @@ from pathlib import Path
 try:
     from services.tools.demo.format import read_scenario
     from services.tools.demo.sandbox import sandbox
-    from services.tools.installation.new_log import recreate_genesis_record
+    try:
+        from services.tools.installation.new_log import recreate_genesis_record
+    except ModuleNotFoundError:  # Its place in release 0.14.0.
+        from services.tools.installing.new_log import recreate_genesis_record
 except ModuleNotFoundError:  # Their places up to release 0.13.0.
     from services.tools.scenarios.format import read_scenario
     from services.tools.scenarios.sandbox import sandbox
@@ -53,7 +56,7 @@ FIGURES: Final = (("CPU to start", "s"), ("memory, PSS", "MB"), ("CPU when idle"
 def measure_serve(report: Report, folder: Path, runs: int, idle_seconds: float) -> None:
     """Start both versions in turn on copies of the example year, and report each figure and its ratio."""
     baseline = Baseline(folder / "baseline", LAST_RELEASE)
-    seed = baseline.folder / "services" / "tools" / "scenarios" / "border-2020.jsonl"
+    seed = baseline.folder / "services" / "tools" / "demo" / "border-2020.jsonl"
     year = prepare_data_folder(baseline, folder / "year", seed)
     versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
