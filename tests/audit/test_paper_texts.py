@@ -225,3 +225,16 @@ def test_a_folder_does_not_pass_with_something_that_could_not_be_opened(
         assert done.exit_code == 9
         assert f"{held / broken}: " in done.stderr
         assert "Input/output error" in done.stderr
+
+
+def test_a_folder_does_not_pass_with_a_link_to_a_folder_that_was_not_read(
+    archive, ranking, tmp_path
+):
+    held = tmp_path / "held"
+    held.mkdir()
+    shutil.copy(ranking[0], held)
+    (tmp_path / "others").mkdir()
+    (held / "others").symlink_to(tmp_path / "others")
+
+    code, papers = check(archive, held)
+    assert (code, papers.count(("unreadable", False))) == (9, 1)

@@ -145,7 +145,15 @@ def list_evidence(folder: Path) -> tuple[list[Path], list[Paper]]:
     def add(path: Path, error: OSError) -> None:
         unopened.append(Paper(printable(str(path), 200), fault=os_reason(error), is_unopened=True))
 
-    return files_in(folder, add), unopened
+    files = files_in(folder, add)
+    # Following such links could lead round in a circle. A link that cannot be examined is named when it is read.
+    links = [path for path in files if path.is_dir()]
+    fault = both(
+        "là liên kết tới thư mục; hãy chép chính thư mục đó vào đây",
+        "it is a link to a folder; copy the folder itself here",
+    )
+    unopened += [Paper(printable(str(path), 200), fault=fault, is_unopened=True) for path in links]
+    return [path for path in files if path not in links], unopened
 
 
 def read_evidence_file(path: Path, name: str) -> list[Paper]:
