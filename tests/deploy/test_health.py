@@ -72,6 +72,15 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
     assert [one.state for one in assess_health(hidden, hidden, HOST).processes].count("unseen") == 5
 
 
+def test_judges_that_wait_for_the_commit_point_are_one_problem():
+    waiting = dict.fromkeys(("units", "ballots"), (False, "commit point: it does not answer"))
+    look = replace(WELL, ready=WELL.ready | waiting, figures=figures(commit_point_up=0))
+
+    assert [problem.kind for problem in assess_health(look, look, HOST).problems] == [
+        "commit-point"
+    ]
+
+
 @pytest.mark.parametrize(
     ("look", "words"),
     [

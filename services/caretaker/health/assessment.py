@@ -6,7 +6,7 @@ problem. Lag is assessed from two snapshots: a process that read further in the 
 and one that did not is stuck.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final, Literal
 
@@ -309,7 +309,7 @@ def assess_health(
             if item.size and item.free / item.size < MIN_DISK_FREE
         ),
         *outages,
-        *(_process_problem(item, now) for item in processes if item.state in ("down", "not ready")),
+        *_process_problems(processes, now, commit_point),
         *_public_url_problems(now),
         *_write_gate_problems(gate, archive),
         *_integrity_problems(now),
@@ -373,6 +373,18 @@ def _process_status(name: str, now: HealthSnapshot, expected: frozenset[str]) ->
     return Process(name, "ready" if is_ready else "not ready", with_vietnamese(status_text))
 
 
+def _process_problems(
+    processes: Iterable[Process], snapshot: HealthSnapshot, commit_point: CommitPointStatus | None
+) -> Iterator[Problem]:
+    is_failing = commit_point is not None and commit_point.state == "failing"
+    for process in processes:
+        if process.state in ("down", "not ready"):
+            problem = _process_problem(process, snapshot)
+            # The commit point is reported once, and not again for each judge that waits for it.
+            if not (is_failing and problem.kind == "process" and "commit point" in process.words):
+                yield problem
+
+
 def _process_problem(process: Process, snapshot: HealthSnapshot) -> Problem:
     name = process.name
     if process.state == "down":
@@ -423,8 +435,8 @@ def _unreachable_store_problems(
         yield Problem(
             "commit-point",
             both(
-                "không dùng được điểm chốt, sự kiện mới phải chờ",
-                "the commit point is failing, new events stay pending",
+                "không dùng được điểm chốt, sự kiện mới phải chờ; sổ tự ghi tiếp khi nơi lưu thứ hai trả lời. Nếu không chờ được, đừng khởi động lại mà hãy chạy commit-point disable",
+                "the commit point is failing, new events stay pending; recording resumes when the second place answers. If you cannot wait, do not restart, but run commit-point disable",
             ),
         )
 

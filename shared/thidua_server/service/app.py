@@ -209,11 +209,10 @@ def service_app(
         errors = await why_not_ready(broker, event_log, loop.position, (inbox, entries))
         if not inbox.halted and REDIS_SILENT not in errors:
             errors += await _blocked_inbox_errors(event_log, service)
-        return (
-            errors
-            if committing is None or committing.fault is None
-            else [committing.fault, *errors]
-        )
+        if committing is None or (fault := committing.fault) is None:
+            return errors
+        # A reader that could not append has failed for the same reason.
+        return [fault, *(error for error in errors if fault not in error)]
 
     @get
     async def serve_readiness(_scope: object) -> AsgiResponse:
