@@ -14,6 +14,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.caretaker.backups.manifest import SETTINGS_COPY
 from services.common.installation.exits import exit_on_error
+from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD
 from services.common.installation.scratch import scratch_folder
 from services.common.installation.suggestions import FOLDER, with_commands
@@ -33,6 +34,7 @@ from services.tools.restoring.recover.keys_copy import KeysCopy, is_keys_copy, o
 from services.tools.restoring.recover.own_log import InstalledError, verify_own_log
 from services.tools.restoring.recover.planning import Request, choose_vault_backup, make_plan
 from services.tools.restoring.recover.rehearsal_stores import stop_rehearsal, trust_certificates
+from services.tools.restoring.recover.second_place import find_place_below
 from services.tools.restoring.recover.settings_choice import choose_settings
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.repair.lost_entries import projected_position
@@ -227,7 +229,7 @@ def recover(
         _set_environment(copy, leading, is_alone=rehearse or not exchange)
         request = Request(
             keys=copy,
-            backup=backup,
+            backup=find_place_below(backup, GenesisRecord.read(copy.home)),
             settings=own,
             leading_settings=leading,
             accepts_loss=accept_loss,

@@ -203,8 +203,8 @@ def _afterwards(site: Installation, outcome: Outcome, surroundings: Surroundings
         )
     if outcome.is_new_machine and not surroundings.has_vault:
         yield both(
-            "Kho dữ liệu cá nhân chưa được khôi phục. Nếu có bản sao lưu của kho, xem mục Khôi phục kho dữ liệu cá nhân.",
-            "The vault of personal data was not restored. If you have its backup, see “Restoring the vault”.",
+            "Kho dữ liệu cá nhân chưa được khôi phục; bỏ qua nếu kho chưa có họ tên nào. Nếu có bản sao lưu của kho, xem mục Khôi phục kho dữ liệu cá nhân.",
+            "The vault of personal data was not restored; ignore this if it had no names. If you have its backup, see “Restoring the vault”.",
         )
     if folder := surroundings.unconfirmed_folder:
         confirm = f"{site.admin} backups confirm-folder --place"

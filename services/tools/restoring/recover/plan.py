@@ -143,7 +143,8 @@ class Plan:
             yield _row("hỏi nhân chứng", "witnesses to ask", ", ".join(self.witnesses))
         if self.vault or (self.restores and not self.has_vault):
             none = both(
-                "không khôi phục; muốn có, thêm --vault", "not restored; add --vault for that"
+                "không thấy bản sao lưu (kho trống thì không có); nếu có ở nơi khác, thêm --vault",
+                "no backup was found (an empty vault has none); if you have one, add --vault",
             )
             yield _row("kho dữ liệu cá nhân", "vault", self.vault or none)
 

@@ -77,6 +77,20 @@ class CommitPointEnd:
         return self.position < position or (self.is_closed and self.position == position)
 
 
+def find_place_below(named: str | None, record: GenesisRecord) -> str | None:
+    """Return the log's second place if it is a subfolder of the *named* one, which is then the share itself; or else *named*."""
+    if named is None:
+        return None
+    share = Path(named).expanduser().absolute()
+
+    def list_subfolders() -> list[Path]:
+        # A share has others' folders too, which may be closed. If the log's own is, no backup is found.
+        return [] if (share / COMMIT_POINTS).is_dir() else sorted(share.glob(f"*/{COMMIT_POINTS}/"))
+
+    folder = find_commit_folder((path.parent for path in reach(share, list_subfolders)), record)
+    return named if folder is None else str(folder.parent.parent)
+
+
 def list_places(named: str | None, settings: SiteSettings) -> list[Path]:
     """Return the folders that may be the second place: the *named* one or that of a named backup, and that of the *settings*."""
     places = []

@@ -79,7 +79,8 @@ def ends_with_a_restore(folder):
 
 
 def test_every_entry_and_file_comes_back_and_the_nas_stays_in_use(lost, new):
-    output = succeeded(office.recover(new, lost.keys, new.nas, typed="y\ny\n"))
+    # The manual's operator names the share, of which the place is a subfolder.
+    output = succeeded(office.recover(new, lost.keys, new.nas.parent, typed="y\ny\n"))
 
     assert ("last heartbeat" in output, "No entry was lost" in output) == (True, True)
     assert SealedLog(new.data / "archive").position == lost.last
