@@ -95,6 +95,8 @@ class Machine:
                 subprocess.run([*as_container("provision"), *prepare], check=True)
             with pytest.MonkeyPatch.context() as patch, machine.served:
                 patch.setattr(running, "THIDUA", str(program))
+                # A command that pauses, resumes and backs up starts five programs, perhaps in an emulated machine.
+                patch.setattr(running, "PATIENCE", 3 * PATIENCE)
                 patch.setenv("HOME", str(machine.work))
                 patch.setenv("THIDUA_LANGUAGE", "en")
                 yield machine
