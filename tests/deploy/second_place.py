@@ -56,7 +56,7 @@ def _prove(clone, steps, disk):
         clone.run("deploy/admin compose kill && deploy/admin delete-data --yes && git clean -xdf")
     with steps.step("recover, with the NAS at another path") as notes:
         clone.run(f"mv {disk}/nas {disk}/moved")
-        printed = clone.run(f"{admin} recover {disk}/usb/khoa {disk} <<< 'y\ny'")
+        printed = clone.run(f"{admin} recover {disk}/usb/khoa {disk} --heartbeat-matches <<< y")
         require("No entry was lost" in printed, printed)
         clone.make_public_again(printed)
         notes.append(acknowledged.check(stack))

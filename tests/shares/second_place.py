@@ -54,7 +54,9 @@ def prove_second_place(machine, steps):
         notes.append(f"{last} entries")
 
     with steps.step("recover"):
-        output = succeeded(office.recover(served, keys, machine.point, typed="y\ny\n"))
+        output = succeeded(
+            office.recover(served, keys, machine.point, "--yes", "--heartbeat-matches")
+        )
         assert "No entry was lost" in output
         served.start()
 

@@ -432,11 +432,12 @@ def _unreachable_store_problems(
             "database", both("không đọc được cơ sở dữ liệu", "the database cannot be read")
         )
     if commit_point is not None and commit_point.state == "failing":
+        disable = snapshot.installation.pasteable("commit-point", "disable")
         yield Problem(
             "commit-point",
             both(
-                "không dùng được điểm chốt, sự kiện mới phải chờ; sổ tự ghi tiếp khi nơi lưu thứ hai trả lời. Nếu không chờ được, đừng khởi động lại mà hãy chạy commit-point disable",
-                "the commit point is failing, new events stay pending; recording resumes when the second place answers. If you cannot wait, do not restart, but run commit-point disable",
+                f"không dùng được điểm chốt, sự kiện mới phải chờ; sổ tự ghi tiếp khi nơi lưu thứ hai trả lời. Nếu không chờ được, đừng khởi động lại mà hãy chạy {disable}",
+                f"the commit point is failing, new events stay pending; recording resumes when the second place answers. If you cannot wait, do not restart, but run {disable}",
             ),
         )
 

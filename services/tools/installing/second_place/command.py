@@ -205,6 +205,11 @@ class _Move:
                 "Hãy sao lại khóa (backups copy-keys), vì địa chỉ kho S3 trong đó đã đổi.",
                 "Copy the keys again (backups copy-keys), because the bucket's address in them has changed.",
             )
+        else:
+            yield both(
+                "Nơi này không giữ khóa, mà muốn khôi phục thì phải có khóa. Nếu chưa sao khóa, hãy chạy backups copy-keys.",
+                "This place gets no keys, and a recovery needs them. If you have not copied them yet, run backups copy-keys.",
+            )
         if isinstance(self.place.address, FolderAddress) or old is not None:
             yield both(
                 "Các bản sao lưu ở nơi trước đây và các điểm chốt đã đóng không tự hết hạn; hãy xóa sau 30 ngày.",

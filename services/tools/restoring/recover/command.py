@@ -394,11 +394,16 @@ def _agree_on(
 def _ask_about_heartbeat(heartbeat: datetime) -> bool:
     """Ask whether the commit point is whole. One that the log left while it was silent looks the same, but is older."""
     moment = format_moment(heartbeat)
+    time = moment.rpartition(" ")[2]
+    # After the plan's question, a hurried operator would answer "y" to anything.
     question = both(
-        f"Máy cũ ghi vào điểm chốt mỗi phút, lần cuối lúc {moment}. Máy có hỏng hoặc dừng hẳn ngay sau lúc đó không? Nếu máy còn chạy lâu hơn, có thể đã mất mục.",
-        f"The old machine wrote to the commit point every minute, last at {moment}. Was it lost or stopped just after that? If it ran on for longer, entries may be lost.",
+        f"Máy cũ ghi vào điểm chốt mỗi phút, lần cuối lúc {moment}. Nếu máy hỏng hoặc dừng hẳn ngay sau lúc đó, hãy gõ {time}. Nếu máy còn chạy lâu hơn, nếu đã có người chạy commit-point disable, hoặc nếu không rõ, chỉ bấm Enter",
+        f"The old machine wrote to the commit point every minute, last at {moment}. If it was lost or stopped just after that, type {time}. If it ran on for longer, if somebody ran commit-point disable, or if you do not know, just press Enter",
     )
-    return typer.confirm(localised(concat(question, " (y: ", both("có", "yes"), ")")), err=True)
+    while True:
+        answer = typer.prompt(localised(question), default="", show_default=False, err=True).strip()
+        if answer in {"", time}:
+            return bool(answer)
 
 
 def _end_rehearsal(plan: Plan) -> None:

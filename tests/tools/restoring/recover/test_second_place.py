@@ -11,13 +11,14 @@ import pytest
 from dotenv import dotenv_values
 
 from services.archive.store import SealedLog
+from services.tools.restoring.recover.second_place import CommitPointEnd
 from tests.door.evidence.files import pdf
 from tests.support.waiting import wait_until
 from tests.tools.running.serve import two_machines as office
 from tests.tools.running.serve.recovery import record_new_unit, root_publisher
 from tests.tools.running.serve.running import Served, succeeded
 from thidua.client.door_client import DoorClient
-from thidua.clock import parse_instant
+from thidua.clock import LOCAL, parse_instant
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
@@ -80,7 +81,9 @@ def ends_with_a_restore(folder):
 
 def test_every_entry_and_file_comes_back_and_the_nas_stays_in_use(lost, new):
     # The manual's operator names the share, of which the place is a subfolder.
-    output = succeeded(office.recover(new, lost.keys, new.nas.parent, typed="y\ny\n"))
+    end = CommitPointEnd.read(CommitPoint(SharedFolder(FolderAddress(new.committed)), "any"))
+    typed = f"y\n{end.last_used.astimezone(LOCAL):%H:%M}\n"
+    output = succeeded(office.recover(new, lost.keys, new.nas.parent, typed=typed))
 
     assert ("last heartbeat" in output, "No entry was lost" in output) == (True, True)
     assert SealedLog(new.data / "archive").position == lost.last
@@ -95,7 +98,7 @@ def test_every_entry_and_file_comes_back_and_the_nas_stays_in_use(lost, new):
 
 
 @pytest.mark.parametrize(
-    ("options", "typed"), [(["--yes"], ""), ([], "y\n\n")], ids=["yes", "enter"]
+    ("options", "typed"), [(["--yes"], ""), ([], "y\ny\n\n")], ids=["yes", "y again"]
 )
 def test_an_unconfirmed_heartbeat_counts_as_a_loss(lost, new, options, typed):
     output = succeeded(office.recover(new, lost.keys, new.nas, *options, typed=typed))
