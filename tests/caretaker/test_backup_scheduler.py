@@ -240,7 +240,7 @@ async def test_a_bucket_copy_counts_as_off_the_machine_and_is_retried_on_its_own
 
 async def test_an_existing_backup_is_pending_for_a_new_bucket_and_is_uploaded_at_once(machine):
     await machine.tasks_after()
-    assert "THIDUA_BACKUP_BUCKET_URL" in machine.report.warnings["backup-not-copied"]
+    assert "second-place" in machine.report.warnings["backup-not-copied"]
     machine.start(backup_bucket_url=BUCKET)
     for part in ("is pending", "thidua backups run"):
         assert part in machine.report.warnings["backup-not-copied"]
@@ -482,7 +482,9 @@ def test_a_restored_machine_is_told_to_back_up_although_its_source_is_stored_els
     schedule = Schedule(
         log="", series="0000000a", tasks={"backup": TaskState(target="backups", since=now)}
     )
-    copies = SimpleNamespace(backup=SimpleNamespace(same_disk=False, made=now), keys=None)
+    copies = SimpleNamespace(
+        backup=SimpleNamespace(same_disk=False, made=now), keys=None, vault=None
+    )
 
     report = assess_backups(schedule, None, copies, "", timedelta(days=1), now)
 

@@ -442,7 +442,7 @@ def test_backup_and_restore_answer_and_refuse_in_the_chosen_language(
 ) -> None:
     monkeypatch.setenv("THIDUA_LANGUAGE", language)
     folder = tmp_path / "backup"
-    keys = ("--same-disk", "--keys", str(tmp_path / "keys"))
+    keys = ("--keys", str(tmp_path / "keys"))
     results = [
         played.house.backup(folder, "--plain-keys", "--same-disk", *keys),
         played.house.backup(folder),
