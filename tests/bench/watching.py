@@ -17,8 +17,8 @@ from tests.bench.baseline import LAST_RELEASE, Baseline
 from tests.bench.commit_point import (
     PROCESSES,
     _measure,
-    _system_on_copy,
     _wait_for_first_fingerprints,
+    system_on_copy,
 )
 from tests.bench.measures import cpu_seconds
 from tests.bench.page_scripts import WAIT_SECONDS, script_constant
@@ -138,7 +138,7 @@ def measure_watching(report, folder, sizes):
     for run in range(sizes.runs):
         # Reversing the order cancels a steady change in the machine's speed.
         for count in sorted(rates, reverse=bool(run % 2)):
-            with _system_on_copy(log, folder / "run") as system:
+            with system_on_copy(log, folder / "run") as system:
                 system.start(*PROCESSES, "web")
                 _wait_for_first_fingerprints(system)
                 port = free_port()
