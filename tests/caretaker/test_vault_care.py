@@ -11,7 +11,7 @@ from services.caretaker.backups.vault_backup import write_vault_backup
 from services.common.vault import Vault
 from tests.audit.persons import NAMES, REFS, row
 from tests.caretaker.simulated_machine import SimulatedMachine
-from thidua.clock import WallClock
+from tests.support.clock import real_now
 
 FIRST, SECOND, *_ = NAMES
 LAST_DAY = date(2020, 11, 26)
@@ -58,7 +58,7 @@ def test_a_scheduled_backup_is_a_copy_only_on_another_disk_and_of_its_own_rows(
 
 
 def test_a_copy_by_hand_counts_until_it_must_be_deleted(machine, vault, url):
-    machine.now = WallClock().now()
+    machine.now = real_now()
     vault.put(row(FIRST, keep_until=date.max))
     write_vault_backup(url, machine.root / "usb")
     assert machine.command("confirm-copy", machine.root / "usb", "--place", "Két").exit_code == 0
