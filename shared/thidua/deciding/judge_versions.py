@@ -594,6 +594,7 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "An order to withhold or show an entry's text is refused if it was signed before a restore that lost the entry, because another event now has that position.",
         ),
     ),
+    13: (),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

@@ -1,6 +1,6 @@
 // Written by `make golden`: the newest judge version, and each event type with its Vietnamese name.
 
-export const NEWEST_JUDGE = 12;
+export const NEWEST_JUDGE = 13;
 export const EVENT_NAMES = new Map([
   ["thidua.ballots.attendance-recorded.v1", "điểm danh"],
   ["thidua.ballots.award-decided.v1", "tặng khen thưởng"],
