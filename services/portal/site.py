@@ -172,7 +172,8 @@ def add_site(
     read_models = ReadModelProvider(engine, archive, FiledPapers(boxes))
     app.state.read_models, app.state.access = read_models, access
     app.state.notices_dir = notices_dir
-    app.state.ledger = LiveLedger(archive, engine=engine)
+    checks = [check for feature in FEATURES for check in feature.checks]
+    app.state.ledger = LiveLedger(archive, engine=engine, checks=checks)
     watcher = LogWatcher(EventSource(archive, engine))
     app.state.live_parts = LiveParts(watcher)
     site = Site(

@@ -21,7 +21,7 @@ from services.reporting.queries.recording.record_summary import record_summary
 from thidua.clock import WallClock
 lazy from services.archive.store import SealedLog
 lazy from services.portal.core.history_cache import ReadModelProvider
-lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.ledger.ledger import Check, LiveLedger
 lazy from services.portal.core.live_parts import LiveParts
 lazy from services.portal.core.rendering.renderer import Renderer
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
@@ -47,6 +47,8 @@ class Feature:
     """The parts with which pages follow the log, under ``LIVE``, built once for each language."""
     desk: Sequence[Callable[[ReadModelProvider, Renderer, LiveLedger], APIRouter]] = ()
     """Pages of the workspace, in both languages."""
+    checks: Sequence[Check] = ()
+    """What every review and rehearsal says about the feature's events."""
     libraries: Sequence[Path] = ()
     """Folders of other people's scripts, which are served beside those of ``static/``."""
 

@@ -31,6 +31,7 @@ class DryRunResult:
     """
 
     ledger: Ledger
+    event: Event
     follows: tuple[Event, ...] = ()
     refused: Refused | None = None
 
@@ -69,7 +70,7 @@ def run_event(ledger: Ledger, event: Event) -> DryRunResult:
     fold = before.folds[service]
     judgement = fold.judge.judge(event, fold.view(), at)
     if isinstance(judgement, Refused):
-        return DryRunResult(ledger, refused=judgement)
+        return DryRunResult(ledger, event, refused=judgement)
     events = [event, *_derived_events(service, judgement.follows, at, event.hash)]
     after = before.with_events_applied(events)
     open_subjects = deque(dict.fromkeys(name for item in (*due, *events) for name in touched(item)))
@@ -86,7 +87,7 @@ def run_event(ledger: Ledger, event: Event) -> DryRunResult:
         if seen > MAX_DERIVED_EVENTS:
             msg = f"the judges owe more than {MAX_DERIVED_EVENTS} events after {data.TYPE}"
             raise RuntimeError(msg)
-    return DryRunResult(after, tuple(events[1:]))
+    return DryRunResult(after, event, tuple(events[1:]))
 
 
 def try_in_order(

@@ -52,6 +52,10 @@ SKIP_AHEAD_ENTRIES: Final = 20_000
 """The backlog, in entries, beyond which the reader skips to the read models' position (a second or two of reading)."""
 
 
+type Check = Callable[[Any], Iterable[Any]]
+"""A check of a review. Its argument and its findings are defined a layer above, in ``core.signing``."""
+
+
 class FramedCycle(Protocol):
     """The only part of a service's cycle that the portal may read without a query."""
 
@@ -249,7 +253,10 @@ class LiveLedger:
         engine: Engine | None = None,
         far: int = SKIP_AHEAD_ENTRIES,
         wait: float = WAIT_SECONDS,
+        checks: Sequence[Check] = (),
     ) -> None:
+        self.checks = checks
+        """What a review says about the events that the judges would accept."""
         self._engine = engine
         self._far = far
         self._archive = archive

@@ -12,25 +12,19 @@ from datetime import datetime
 from hashlib import sha256
 from typing import Any, Final, NamedTuple
 
-from services.portal.core.ledger.dry_run import run_event
+from services.portal.core.ledger.dry_run import DryRunResult
+from services.portal.core.signing.rehearsal import Rehearsal
 from services.reporting.projections.log.corrections import replacements_at_positions
 from services.reporting.projections.log.timeline import find_events_by_id_prefix
-from thidua.clock import format_instant
 from thidua.contracts import Event, EventData, in_oldest, service_of
-from thidua.contracts.envelope import FormError, as_event, read_envelope
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused
 from thidua.deciding.log_index import service_source
-from thidua.refusals import Code
-from thidua.refusals.fact_phrases import Shape
-from thidua.signing import MAX_TOKEN_BYTES
 from thidua.signing.base64url import encode_base64url
 lazy from services.portal.core.desk.request_context import DeskRequest
 
 _ID_PREFIX: Final = "b."
 _ID_DIGEST_LENGTH: Final = 22
-MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 1000
-"""The size of a payload that still fits in a token after encoding and signing."""
 
 
 class BatchFile(NamedTuple):
@@ -52,6 +46,7 @@ class PlannedEvent:
     """
 
     envelope: Mapping[str, Any]
+    event: Event
     files: tuple[BatchFile, ...]
     has_remote_effects: bool
 
@@ -65,22 +60,16 @@ class _EarlierEvent(NamedTuple):
     is_in_force: bool
 
 
-class EventBatchPlan:
+class EventBatchPlan(Rehearsal):
     """
-    A list of events being prepared for signing together. Each is checked by a dry run on top of the ones before it.
+    The rehearsal of the ``events`` that a user of the desk signs together.
 
-    ``ledger`` is the simulated state after those events, and ``derived`` lists the events that the services
-    would generate in response. ``unchanged`` counts the events that were left out because the log already has
-    them.
+    ``unchanged`` counts the events that were left out because the log already has them.
     """
 
     def __init__(self, request: DeskRequest, at: datetime | None = None) -> None:
-        self.at = at or request.now
-        self.ledger = request.ledger
+        super().__init__(request.ledger, request.source, at or request.now)
         self.events: list[PlannedEvent] = []
-        self.derived: list[Event] = []
-        self.simulated: list[Event] = []
-        """The planned and the derived events, in the order of the dry run."""
         self.unchanged = 0
         self._request = request
         self._earlier: dict[tuple[str, str], dict[str, _EarlierEvent]] = {}
@@ -120,12 +109,14 @@ class EventBatchPlan:
         is_recorded = earlier is not None and earlier.is_in_force
         if earlier and is_recorded and earlier.position > self._request.ledger.position:
             # The read models are ahead of the ledger, and later events may depend on this one.
-            self._dry_run(envelope, earlier.hash)
+            self.run(envelope, earlier.hash)
         elif not is_recorded or isinstance(data, Withdrawal):
             # Nothing replaces a withdrawal, so only the judge knows whether its item is back.
-            result = self._dry_run(envelope, digest)
+            result = self.run(envelope, digest)
             if not isinstance(result, Refused):
-                self.events.append(PlannedEvent(envelope, tuple(files), result))
+                self.events.append(
+                    PlannedEvent(envelope, result.event, tuple(files), _has_remote_effects(result))
+                )
                 self._added.add(digest)
                 return None
             if not is_recorded:
@@ -133,49 +124,10 @@ class EventBatchPlan:
         self.unchanged += 1
         return None
 
-    def _dry_run(self, envelope: Mapping[str, Any], event_hash: str) -> Refused | bool:
-        """
-        Simulate an event on the batch's state, and return the reason if it would be refused.
-
-        Otherwise return whether it triggers further events in another service, year or registry.
-        """
-        complete = {
-            "specversion": "1.0",
-            "source": self._request.source,
-            "time": format_instant(self.at),
-            "datacontenttype": "application/json",
-            "aud": self.ledger.log_name,
-            "seq": 1,
-            "prev": event_hash,
-            **envelope,
-        }
-        payload = json.dumps(complete, ensure_ascii=False, separators=(",", ":")).encode()
-        if len(payload) > MAX_PAYLOAD_BYTES:
-            sizes = {
-                "given": Shape.BYTES(len(payload)),
-                "expected": Shape.BYTES_OR_FEWER(MAX_PAYLOAD_BYTES),
-            }
-            return Refused(Code.TOO_LARGE, sizes)
-        try:
-            event = as_event(
-                read_envelope(payload),
-                event_hash=event_hash,
-                kid=self.ledger.signing_kid,
-                rx=self.at,
-            )
-        except FormError as error:
-            return Refused(Code(error.code), error.facts)
-        service = service_of(event.type) or ""
-        if event.since > self.ledger.folds[service].version():
-            return Refused(Code.TYPE_UNKNOWN, {"path": "/type", "given": event.type})
-        result = run_event(self.ledger, event)
-        if result.refused is not None:
-            return result.refused
-        self.ledger = result.ledger
-        self.derived += result.follows
-        self.simulated += event, *result.follows
-        local = (service_source(service), event.subject)
-        return any((derived.source, derived.subject) != local for derived in result.follows)
+    @property
+    def accepted(self) -> list[Event]:
+        """The planned events, as the judges saw them."""
+        return [planned.event for planned in self.events]
 
     def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _EarlierEvent]:
         """Return the events of one type that this user signed in earlier batches, keyed by event id without the trailing counter."""
@@ -195,3 +147,9 @@ class EventBatchPlan:
                 if number.isdecimal()
             }
         return self._earlier[subject, wire_type]
+
+
+def _has_remote_effects(result: DryRunResult) -> bool:
+    event = result.event
+    local = (service_source(service_of(event.type) or ""), event.subject)
+    return any((derived.source, derived.subject) != local for derived in result.follows)

@@ -14,7 +14,7 @@ from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
 from services.portal.core.signing.refused_review import render_refused_review
-from services.portal.core.signing.review_checks import review_findings
+from services.portal.core.signing.review_checks import Rehearsed, review_findings
 from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant, local_day
@@ -52,8 +52,8 @@ def render_batch_review(
     relative to the signer's workspace. *next_page* is the address and label of the link shown afterwards. A
     *template* that extends the default can fill the block ``summary`` from *context*.
     """
-    envelopes = [event.envelope for event in plan.events]
-    findings = review_findings(request, plan.ledger, envelopes, own_findings)
+    rehearsed = Rehearsed(request, pages.live, plan.ledger, plan.accepted)
+    findings = review_findings(rehearsed, own_findings)
     if findings.obstacles:
         return render_refused_review(pages, request, findings, title=title, back=back, typed=typed)
     counts = Counter(event.envelope["type"] for event in plan.events)
@@ -91,7 +91,7 @@ def render_batch_review(
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
         findings=findings,
-        rule_changes=changes_since_last_year(request, plan.ledger, envelopes),
+        rule_changes=changes_since_last_year(rehearsed),
         **context,
     )
 

@@ -1,59 +1,39 @@
-"""The checks that every review makes: of a form, a batch, a year's tabs and a step of the conference's screen."""
+"""
+The checks that every review makes: of a form, a batch, a year's tabs, a step of the conference or a program's events.
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, Final, TypeAlias
+A check is a function of :class:`Rehearsed` that yields findings. Its feature lists it in ``Feature.checks``.
+"""
 
-from services.portal.core.signing.award_checks import check_awards
-from services.portal.core.signing.class_checks import check_classes
-from services.portal.core.signing.dossier_dates import check_dossier_dates, check_undated_appraisals
-from services.portal.core.signing.election_checks import check_elections, check_kept_grants
-from services.portal.core.signing.empty_acts import check_blank_votes, check_protests
-from services.portal.core.signing.exemption_checks import check_exemptions
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+
 from services.portal.core.signing.findings import Finding, Findings
-from services.portal.core.signing.outdated_closing import check_first_closing
-from services.portal.core.signing.report_checks import check_closing, check_reports
-from services.portal.core.signing.revived_extensions import check_extensions
-from services.portal.core.signing.reward_checks import check_rewards
-from services.portal.core.signing.salary_checks import check_salaries
-from services.portal.core.signing.timing_checks import (
-    check_conference_timing,
-    check_first_years,
-    check_year_of_reports,
-)
 lazy from services.portal.core.desk.request_context import DeskRequest
-lazy from services.portal.core.ledger.ledger import Ledger
-
-Check: TypeAlias = "Callable[[DeskRequest, Ledger, Sequence[Mapping[str, Any]]], Iterable[Finding]]"
-"""A function of the request, the state after the events, and the events' envelopes."""
-
-_CHECKS: Final[Sequence[Check]] = (
-    check_first_years,
-    check_elections,
-    check_kept_grants,
-    check_extensions,
-    check_classes,
-    check_exemptions,
-    check_year_of_reports,
-    check_reports,
-    check_protests,
-    check_closing,
-    check_first_closing,
-    check_conference_timing,
-    check_blank_votes,
-    check_undated_appraisals,
-    check_dossier_dates,
-    check_awards,
-    check_rewards,
-    check_salaries,
-)
+lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger
+lazy from thidua.contracts import Event, EventData
 
 
-def review_findings(
-    request: DeskRequest,
-    after: Ledger,
-    envelopes: Sequence[Mapping[str, Any]],
-    own: Iterable[Finding] = (),
-) -> Findings:
-    """Check *envelopes*, which lead to the state *after*. *own* are the findings that only the calling page can make."""
-    shared = (finding for check in _CHECKS for finding in check(request, after, envelopes))
+@dataclass(frozen=True, slots=True)
+class Rehearsed:
+    """One signer's ``events`` that the judges would record. They lead from ``request.ledger`` to ``after``."""
+
+    request: DeskRequest
+    live: LiveLedger
+    after: Ledger
+    events: Sequence[Event]
+
+    def all_of[E: EventData](self, *kinds: type[E]) -> Iterator[tuple[Event, E]]:
+        """Yield each event of these types, with its data."""
+        for event in self.events:
+            if isinstance(event.data, kinds):
+                yield event, event.data
+
+    def new[E: EventData](self, *kinds: type[E]) -> Iterator[tuple[Event, E]]:
+        """Yield each event of these types that is no correction, with its data."""
+        return (pair for pair in self.all_of(*kinds) if pair[0].correction is None)
+
+
+def review_findings(rehearsed: Rehearsed, own: Iterable[Finding] = ()) -> Findings:
+    """Run every feature's checks. *own* are the findings that only the calling page can make."""
+    shared = (finding for check in rehearsed.live.checks for finding in check(rehearsed))
     return Findings.of((*shared, *own))

@@ -1,6 +1,6 @@
 """How the first rules that a year gets differ from last year's. Every review shows this before anything else."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, Final
 
@@ -8,11 +8,12 @@ from services.portal.core.desk.display_names import DisplayNames
 from services.portal.core.forms.draft_changes import FieldChange
 from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.units import queries as units
-from thidua.contracts import CONTRACTS, EventData
+from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.deciding.registry import regulation_in_force
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
 
 _YEARLY_FIELDS: Final = frozenset({"version", "adopted_on", "basis", "year", "deadlines"})
 """The fields that differ every year."""
@@ -20,11 +21,11 @@ _ROW_KEYS: Final = ("code", "about", "name_vi")
 """The columns that identify a row from one year to the next. A row without any is identified by its place."""
 
 
-def changes_since_last_year(
-    request: DeskRequest, after: Ledger, envelopes: Iterable[Mapping[str, Any]]
-) -> list[FieldChange] | None:
+def changes_since_last_year(rehearsed: Rehearsed) -> list[FieldChange] | None:
     """Return the differences, or ``None`` unless the events give a year rules that can be compared with last year's."""
-    pairs = [pair for one in envelopes for pair in _first_rules(request.ledger, after, one)]
+    request = rehearsed.request
+    after = rehearsed.after
+    pairs = [pair for one in rehearsed.events for pair in _first_rules(request.ledger, after, one)]
     if not pairs:
         return None
     changes: list[FieldChange] = []
@@ -34,21 +35,20 @@ def changes_since_last_year(
 
 
 def _first_rules(
-    before: Ledger, after: Ledger, envelope: Mapping[str, Any]
+    before: Ledger, after: Ledger, event: Event
 ) -> Iterator[tuple[str, EventData, EventData | None]]:
     """Yield a cycle with last year's rules and its own, for each kind of rules that it lacked before the event."""
-    word = CONTRACTS[envelope["type"]].data.word()
-    subject = envelope["subject"]
-    if word == u.RulebookAdoptedV5.word() and before.frame(subject).rulebook is None:
+    subject = event.subject
+    if isinstance(event.data, u.RulebookAdoptedV5) and before.frame(subject).rulebook is None:
         frame = after.frame(subject)
         if rulebook := before.frame(frame.before).rulebook:
             yield subject, rulebook, frame.rulebook
         if classes := units.adopted_classes(before.units, frame.before):
             yield subject, classes, units.adopted_classes(after.units, subject)
-    if word == u.RegulationIssuedV4.word():
+    if isinstance(event.data, u.RegulationIssuedV4):
         registry = before.registry(subject)
         for cluster in before.clusters(subject):
-            frame = before.frame(f"{subject}/{cluster}/{envelope['data']['year']}")
+            frame = before.frame(f"{subject}/{cluster}/{event.data.year}")
             old = regulation_in_force(registry, before.frame(frame.before))
             new = regulation_in_force(after.registry(subject), frame)
             if old and new and regulation_in_force(registry, frame) is None:

@@ -10,6 +10,9 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
+from services.portal.features.awards.award_checks import check_awards
+from services.portal.features.awards.reward_checks import check_rewards
+from services.portal.features.awards.salary_checks import check_salaries
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.queries.awards.award_queries import Awards, read_awards
@@ -61,4 +64,9 @@ def _pages(site: Site, language: str) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])
+FEATURE: Final = Feature(
+    Path(__file__).parent,
+    api=[_api],
+    pages=[_pages],
+    checks=[check_awards, check_rewards, check_salaries],
+)

@@ -8,6 +8,7 @@ from fastapi import APIRouter
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature, Site
+from services.portal.features.classes.class_checks import check_classes
 from services.reporting.projections.classes import Classes, read_performance_classes
 
 
@@ -22,4 +23,4 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api])
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], checks=[check_classes])

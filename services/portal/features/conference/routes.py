@@ -10,6 +10,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.conference.conference_page import conference_pages
 from services.portal.features.conference.shared_stage import live_stage
+from services.portal.features.conference.timing_checks import check_conference_timing
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 
 
@@ -25,5 +26,9 @@ def _api(site: Site) -> APIRouter:
 
 
 FEATURE: Final = Feature(
-    Path(__file__).parent, api=[_api], live_parts=[live_stage], desk=[conference_pages]
+    Path(__file__).parent,
+    api=[_api],
+    live_parts=[live_stage],
+    desk=[conference_pages],
+    checks=[check_conference_timing],
 )

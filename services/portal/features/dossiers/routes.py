@@ -11,6 +11,10 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
+from services.portal.features.dossiers.date_checks import (
+    check_dossier_dates,
+    check_undated_appraisals,
+)
 from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
 from services.portal.features.dossiers.dossiers_page import dossier_pages
 from services.portal.papers.pages.dossier import missing_documents
@@ -81,5 +85,9 @@ def missing_documents_by_unit(
 
 
 FEATURE: Final = Feature(
-    Path(__file__).parent, api=[_api], pages=[_pages], desk=[dossier_queue_pages, dossier_pages]
+    Path(__file__).parent,
+    api=[_api],
+    pages=[_pages],
+    desk=[dossier_queue_pages, dossier_pages],
+    checks=[check_undated_appraisals, check_dossier_dates],
 )

@@ -13,7 +13,6 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
-from services.portal.core.signing.outdated_closing import years_awaiting_activation
 from services.portal.features.evidence.missing_files import missing_files
 from services.portal.features.home.cluster_overview import (
     OverviewCache,
@@ -32,6 +31,7 @@ from services.portal.features.home.progress_cells import ProgressCells
 from services.portal.features.home.second_place import read_for_owner
 from services.portal.features.home.to_do import to_do_list
 from services.portal.features.log.judge_upgrade import pending_rule_changes
+from services.portal.features.log.outdated_closing import years_awaiting_activation
 from services.portal.features.officers.hand_over import HandOver, hand_overs
 from services.portal.features.officers.secretaries import former_secretaries
 from services.portal.features.registry.registry_tables import SearchText, cluster_members

@@ -14,6 +14,7 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import Feature, Site
 from services.portal.features.log.events_page import events_page, live_events
 from services.portal.features.log.judge_upgrade import judge_upgrade_pages
+from services.portal.features.log.outdated_closing import check_first_closing
 from services.portal.features.log.restore_page import restore_pages
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.log.parked import ParkedEntry, parked_entries
@@ -145,4 +146,5 @@ FEATURE: Final = Feature(
     pages=[events_page, _pages],
     live_parts=[live_events],
     desk=[judge_upgrade_pages, restore_pages],
+    checks=[check_first_closing],
 )

@@ -9,6 +9,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import NotFoundError
 from services.portal.core.routing import CYCLE_API, Feature, Site
+from services.portal.features.officers.election_checks import check_elections, check_kept_grants
 from services.reporting.queries.officers.seats import Officers, officers_by_year, read_officers
 from services.reporting.queries.registry.unit_queries import all_clusters
 
@@ -37,4 +38,6 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api])
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], checks=[check_elections, check_kept_grants]
+)

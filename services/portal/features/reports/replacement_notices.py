@@ -1,14 +1,14 @@
 """What a unit's desk and the review of the closing say about a replacement that the unit may not have meant."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Final
+from collections.abc import Iterator
+from typing import Final
 
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.desk.submissions import Submission, submissions_at_positions
 from services.portal.core.rendering.elements import link
 from services.portal.core.rendering.fragments import Fragment, element, join, separated
 from services.portal.core.signing.findings import Question
-from services.portal.core.signing.report_checks import closed_cycles
+from services.portal.features.reports.report_checks import closed_cycles
 from services.reporting.projections.log.entries import timeline
 from services.reporting.queries.reports.replacements import (
     DoubtfulReplacement,
@@ -21,6 +21,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua_server.rules.points import sum_for_unit
 lazy from services.portal.core.ledger.ledger import LiveLedger
+lazy from services.portal.core.signing.review_checks import Rehearsed
 lazy from services.reporting.projections.log.corrections import Removal
 
 _WRONG_CLOCK: Final = (
@@ -61,13 +62,13 @@ def replacement_notices(
             yield _withdrawal_notice(request, removal, removed, withdrawal)
 
 
-def replacement_questions(
-    request: DeskRequest, live: LiveLedger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_replacements(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask about each of those notices before scoring is closed, after which no unit can act on it."""
+    request = rehearsed.request
     answer = request.formatter.t("Vẫn chốt chấm điểm", "Close scoring nevertheless")
-    for cycle in closed_cycles(envelopes):
-        yield from (Question(text, answer) for text in replacement_notices(request, live, cycle))
+    for cycle in closed_cycles(rehearsed):
+        for text in replacement_notices(request, rehearsed.live, cycle):
+            yield Question(text, answer)
 
 
 def _withdrawal_notice(

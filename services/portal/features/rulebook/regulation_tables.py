@@ -8,7 +8,6 @@ from functools import partial
 from typing import Any, NamedTuple, get_args
 
 from services.portal.core.field_names import dumped_field
-from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.cells import (
     Cell,
     Heading,
@@ -16,7 +15,6 @@ from services.portal.core.workspace.cells import (
     Row,
     Table,
     fields,
-    format_value,
 )
 from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import AskedInReview, Fact
@@ -150,32 +148,8 @@ def regulation_parts(year: YearEditor, basis: Basis, template: str | None) -> It
     if basis.regulation is None and year.lock_reason(AUTHORITY):
         return
     cells = _RegulationCells(year, basis, template)
-    yield Part(
-        "regulation",
-        cells.facts,
-        lambda: _tables(year, cells),
-        lambda: _early_deadlines(year, cells),
-    )
+    yield Part("regulation", cells.facts, lambda: _tables(year, cells))
     yield Part("quotas and extensions", cells.facts_of_this_cluster)
-
-
-def _early_deadlines(year: YearEditor, cells: _RegulationCells) -> Iterator[Question]:
-    """Ask about the deadlines that the draft puts before the year's first day."""
-    first = year.date_range[0]
-    is_moved = first != year.unedited.date_range[0]
-    early = "; ".join(
-        f"{_deadline_name(year, name)} ({due.text})"
-        for name, due in cells.deadlines.items()
-        if (is_moved or due.is_changed) and due.value
-        if (year.frame.extensions.get(name) or due.value) < first
-    )
-    if early:
-        begins = format_value("day", first)
-        text = year.t(
-            f"Năm thi đua bắt đầu ngày {begins}, nhưng các hạn sau lại trước ngày đó: {early}. Hãy kiểm tra bảng Thời hạn ở thẻ Quy chế.",
-            f"The year begins on {begins}, but these deadlines are earlier: {early}. Check the deadlines on the Rules tab.",
-        )
-        yield Question(text, year.t("Các hạn này đúng", "These deadlines are right"))
 
 
 def _deadline_name(year: YearEditor, name: str) -> str:

@@ -8,6 +8,10 @@ from fastapi import APIRouter
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature, Site, require_version
+from services.portal.features.rulebook.deadline_checks import (
+    check_early_deadlines,
+    check_extensions,
+)
 from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
 
 
@@ -24,4 +28,6 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api])
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], checks=[check_extensions, check_early_deadlines]
+)

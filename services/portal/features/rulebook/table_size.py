@@ -6,7 +6,7 @@ from typing import Any, Final, NamedTuple
 
 from pydantic_core import to_json
 
-from services.portal.core.signing.batch_plan import MAX_PAYLOAD_BYTES
+from services.portal.core.signing.rehearsal import MAX_PAYLOAD_BYTES
 from thidua.words.codes import Word
 
 _MOST_BYTES: Final = MAX_PAYLOAD_BYTES - 3_000

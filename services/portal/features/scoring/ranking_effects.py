@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from decimal import Decimal
 
-from services.portal.core.signing.exemption_checks import exemption_sentence
 from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.cells import (
     Cell,
@@ -13,6 +12,7 @@ from services.portal.core.workspace.cells import (
     format_value,
     number_cell,
 )
+from services.portal.features.scoring.exemption_checks import exemption_sentence
 from services.units import queries as units
 from thidua.contracts import units as u
 from thidua.deciding.steps import step_key

@@ -12,8 +12,9 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site, require_version
-from services.portal.core.signing.exemption_checks import exemption_sentence
+from services.portal.features.scoring.exemption_checks import check_exemptions, exemption_sentence
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
+from services.portal.features.scoring.protest_checks import check_protests
 from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.classes import read_performance_classes
@@ -129,4 +130,6 @@ def _was_consolidated_again(read: ReadSnapshot, ranking: Ranking) -> bool:
     return [facts["version"] for facts in published.values()].count(ranking.version) > 1
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], pages=[_pages], checks=[check_exemptions, check_protests]
+)

@@ -42,12 +42,11 @@ from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
 from services.portal.core.signing.findings import Question
 from services.portal.core.signing.refused_review import render_refused_review
-from services.portal.core.signing.review_checks import review_findings
+from services.portal.core.signing.review_checks import Rehearsed, review_findings
 from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.suggested_values import confirm_suggestions
 from services.portal.features.home.cycle_view import CycleView
 from services.portal.features.reports.late_penalties import late_penalties
-from services.portal.features.reports.replacement_notices import replacement_questions
 from services.portal.features.rulebook.initial_rules import initial_rules, rule_templates_for_task
 from services.portal.features.scoring.closing_preview import last_ranking
 from services.portal.features.scoring.protests import (
@@ -59,7 +58,6 @@ from services.portal.features.task_forms.task_context import (
     cluster_terminology_context,
     correction_help_context,
 )
-from services.portal.features.year.unfinished_work import closing_questions
 from thidua.clock import format_instant, start_of_local_day
 from thidua.contracts.remedies import identifying_fields
 from thidua.contracts.subject import parse_subject
@@ -138,10 +136,9 @@ def render_review(
     own = (
         *confirm_form_suggestions(desk_request, task, typed),
         *_missing_files(desk_request, typed, dict(iter_field_labels(fields))),
-        *replacement_questions(desk_request, pages.live, [envelope]),
-        *closing_questions(desk_request, [envelope]),
     )
-    findings = review_findings(desk_request, tried.ledger, [envelope], own)
+    rehearsed = Rehearsed(desk_request, pages.live, tried.ledger, [tried.event])
+    findings = review_findings(rehearsed, own)
     if findings.obstacles:
         return render_refused_review(
             pages,
@@ -181,7 +178,7 @@ def render_review(
             for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
         ],
         findings=findings,
-        rule_changes=changes_since_last_year(desk_request, tried.ledger, [envelope]),
+        rule_changes=changes_since_last_year(rehearsed),
         total=score_sheet_total(
             event.data,
             desk_request.ledger.frame(event.subject).rulebook

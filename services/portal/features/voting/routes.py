@@ -18,6 +18,7 @@ from services.portal.features.voting.counting_minutes import (
     build_counting_minutes,
     is_list_ballot,
 )
+from services.portal.features.voting.vote_checks import check_blank_votes
 from services.reporting.engine.outdated_marks import OutdatedResult
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.conference.attendance import changes_during_ballot
@@ -145,4 +146,6 @@ def _pages(site: Site, language: str) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], pages=[_pages], checks=[check_blank_votes]
+)

@@ -11,15 +11,13 @@ from services.portal.core.desk.task_cells import TASK_PARAMETER
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
 from services.portal.core.signing.findings import Finding, Information
-from services.portal.core.signing.review_checks import review_findings
+from services.portal.core.signing.review_checks import Rehearsed, review_findings
 from services.portal.core.workspace.cells import Cell, Table
 from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
 from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY, YearEditor
 from services.portal.core.workspace.tabs import Link, PlannedYear
-from services.portal.features.reports.replacement_notices import replacement_questions
 from services.portal.features.workspace.planned_items import PlannedItem, planned_items
 from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
-from services.portal.features.year.unfinished_work import closing_questions
 from services.reporting.queries.filed_papers import list_filed_papers
 lazy from services.portal.core.desk.request_context import DeskPages
 lazy from services.portal.features.workspace.opened_task import OpenedTask
@@ -48,7 +46,7 @@ class _Review:
 
     def __init__(self, planned: PlannedYear, task: OpenedTask | None) -> None:
         year, notes = planned.year, planned.notes()
-        envelopes = [event.envelope for event in planned.planner.batch.events]
+        events = planned.planner.batch.accepted
         moved = [cell for cell in year.cells.values() if cell.changes_with_source]
         self.consequences = [
             *(
@@ -62,13 +60,12 @@ class _Review:
         self.effects = [note for note in notes if isinstance(note, Table)]
         self.results = [note for note in notes if isinstance(note, Link)]
         self.own_findings = [
-            *(task.questions(year) if task and envelopes else ()),
+            *(task.questions(year) if task and events else ()),
             *(note for note in notes if isinstance(note, Finding)),
             *(Information(year.locked_warning(cell)) for cell in moved if cell.lock_reason),
-            *replacement_questions(year.request, year.live, envelopes),
-            *closing_questions(year.request, envelopes),
         ]
-        self.findings = review_findings(year.request, year.ledger, envelopes, self.own_findings)
+        rehearsed = Rehearsed(year.request, year.live, year.ledger, events)
+        self.findings = review_findings(rehearsed, self.own_findings)
 
 
 def _by_tab(year: YearEditor, pairs: list[tuple[Cell, str]]) -> dict[str, list[tuple[Cell, str]]]:

@@ -15,7 +15,9 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.portal.features.dossiers.routes import missing_documents_by_unit
 from services.portal.features.scoring.point_changes import reasons_of_former_member
+from services.portal.features.year.opening_checks import check_first_years
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
+from services.portal.features.year.unfinished_work import check_unfinished_work
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
@@ -166,4 +168,9 @@ def _pages(site: Site, language: str) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])
+FEATURE: Final = Feature(
+    Path(__file__).parent,
+    api=[_api],
+    pages=[_pages],
+    checks=[check_first_years, check_unfinished_work],
+)

@@ -1,7 +1,6 @@
 """The work that is still open in a year, which the authority sees before closing it."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
@@ -15,16 +14,15 @@ from services.reporting.queries.year.milestones import list_milestones
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleClosed
 lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.signing.review_checks import Rehearsed
 
 
-def closing_questions(
-    request: DeskRequest, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_unfinished_work(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask before a year with unfinished work is closed. With other events, the recorded work would be out of date."""
-    if [one["type"] for one in envelopes] != [CycleClosed.TYPE] or envelopes[0].get("correction"):
+    if len(rehearsed.events) != 1 or not any(rehearsed.new(CycleClosed)):
         return
-    words = request.formatter
-    work = unfinished_work(request, envelopes[0]["subject"])
+    words = rehearsed.request.formatter
+    work = unfinished_work(rehearsed.request, rehearsed.events[0].subject)
     lines = [
         element("li", element("strong", words.name(code)), f": {'; '.join(titles)}.")
         for code, titles in work.items()

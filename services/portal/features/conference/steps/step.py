@@ -12,7 +12,7 @@ from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import Task, available_tasks
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser
-from services.portal.core.signing.review_checks import review_findings
+from services.portal.core.signing.review_checks import Rehearsed, review_findings
 from services.portal.core.workspace.cells import NO_OPTIONS, Cell, Kind
 from services.portal.core.workspace.editor import YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
@@ -238,7 +238,8 @@ def plan_step(screen: Screen, step: Step | None) -> dict[str, Any]:
         if error := _first_error(year):
             return error
     events = envelopes_for_browser(planner.batch)
-    findings = review_findings(screen.request, year.ledger, events, step.questions)
+    rehearsed = Rehearsed(screen.request, year.live, year.ledger, planner.batch.accepted)
+    findings = review_findings(rehearsed, step.questions)
     if findings.obstacles:
         return {"error": " ".join(_plain_text(one.text) for one in findings.obstacles)}
     if step.review is None and not findings.texts:

@@ -1,53 +1,70 @@
 """What a review says about a report that is replaced, and about those without content when scoring closes."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Final
+from collections.abc import Iterator, Sequence
 
+from services.portal.core.desk.task_seasons import early_year_end_notice
 from services.portal.core.signing.findings import Finding, Information, Question
 from services.reporting.queries.reports.report_queries import has_content, submitted_reports
 from services.units.queries import reporting
 from thidua.clock import local_day
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
 
-_REPORT_TYPES: Final = frozenset({u.ReportSubmittedV3.TYPE, u.PeriodReportedV2.TYPE})
 
-
-def check_reports(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Finding]:
+def check_reports(rehearsed: Rehearsed) -> Iterator[Finding]:
     """Ask about a report without content, and about one that costs points by replacing an earlier one."""
+    request = rehearsed.request
+    after = rehearsed.after
     t = request.formatter.t
-    for one in envelopes:
-        if one["type"] not in _REPORT_TYPES or one.get("correction"):
+    for event, data in rehearsed.new(EventData):
+        if not isinstance(data, u.ReportSubmittedV3 | u.PeriodReportedV2):
             continue
-        data = one["data"]
-        if not has_content(data):
+        if not has_content(dict(data)):
             text = t(
                 "báo cáo không có phần tóm tắt, số liệu hay tệp nào.",
                 "the report has no summary, figure or file.",
             )
             answer = t("Nộp báo cáo không có nội dung", "Submit it without content")
-            yield Question(f"{request.formatter.name(data['unit'])}: {text}", answer)
-        if one["type"] == u.ReportSubmittedV3.TYPE:
-            yield from _replacement_effects(
-                request, after, one["subject"], data["unit"], data["kind"]
-            )
+            yield Question(f"{request.formatter.name(data.unit)}: {text}", answer)
+        if isinstance(data, u.ReportSubmittedV3):
+            yield from _replacement_effects(request, after, event.subject, data.unit, data.kind)
 
 
-def closed_cycles(envelopes: Sequence[Mapping[str, Any]]) -> list[str]:
+def check_year_of_reports(rehearsed: Rehearsed) -> Iterator[Question]:
+    """Ask about a yearly report or self-score long before its season, while the year before is still open."""
+    request = rehearsed.request
+    for event, data in rehearsed.new(EventData):
+        is_yearly = isinstance(data, u.ReportSubmittedV3) and data.kind == "yearly"
+        if not (is_yearly or isinstance(data, u.ScoreSheetSubmittedV3)):
+            continue
+        notice = early_year_end_notice(request, event.subject)
+        if notice is None or notice.unfinished is None:
+            continue
+        words = request.formatter.for_cycle(notice.cycle)
+        name = words.cycle_name(notice.cycle)
+        text = words.t(
+            "chưa đến kỳ báo cáo và chấm điểm cuối năm. Báo cáo, điểm của năm trước phải nộp ở năm đó.",
+            "the season of its yearly reports and scores has not begun. Last year's belong in last year.",
+        )
+        answer = words.t("Đúng là của", "This does belong to")
+        yield Question(f"{name}: {text}", f"{answer} {name}")
+
+
+def closed_cycles(rehearsed: Rehearsed) -> list[str]:
     """Return the years whose scoring the events close."""
-    return sorted({one["subject"] for one in envelopes if one["type"] == u.ScoringClosed.TYPE})
+    return sorted({event.subject for event, _ in rehearsed.all_of(u.ScoringClosed)})
 
 
-def check_closing(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_closing(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask before scoring is closed with reports that are empty, or not due yet."""
-    sent = [one for one in envelopes if one["type"] == u.ReportSubmittedV3.TYPE]
-    for cycle in closed_cycles(envelopes):
-        planned = [one["data"] for one in sent if one["subject"] == cycle]
+    request = rehearsed.request
+    after = rehearsed.after
+    for cycle in closed_cycles(rehearsed):
+        sent = rehearsed.all_of(u.ReportSubmittedV3)
+        planned = [data for event, data in sent if event.subject == cycle]
         # One tick for each kind, because a cluster can have 64 units.
         for texts in (
             _reports_without_content(request, after, cycle, planned),
@@ -97,13 +114,13 @@ def _replacement_effects(
 
 
 def _reports_without_content(
-    request: DeskRequest, after: Ledger, cycle: str, planned: Sequence[Mapping[str, Any]]
+    request: DeskRequest, after: Ledger, cycle: str, planned: Sequence[u.ReportSubmittedV3]
 ) -> Iterator[str]:
     formatter = request.formatter
     empty = {
         (row["unit"], row["kind"]): row["empty"] for row in submitted_reports(request.read, cycle)
     }
-    empty |= {(data["unit"], data["kind"]): not has_content(data) for data in planned}
+    empty |= {(data.unit, data.kind): not has_content(dict(data)) for data in planned}
     for (unit, kind), is_empty in empty.items():
         if is_empty and (day := reporting(after.units, cycle, unit).days.get(kind)):
             sent_on = formatter.format_date(day.isoformat())

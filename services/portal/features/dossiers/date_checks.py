@@ -1,18 +1,19 @@
 """The checks of the order of a dossier's receipt, its appraisal, the council's vote and the decision."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from datetime import date
-from typing import Any, Final
+from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Question
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
-from thidua.contracts import wire_names
 from thidua.text import display_date
 from thidua.words.codes import Word
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
+lazy from thidua.contracts import Event
 
 _RECEIPT: Final = Word("ngày nhận hồ sơ", "the dossier's receipt")
 _APPRAISAL: Final = Word("ngày thẩm định", "the appraisal")
@@ -20,15 +21,15 @@ _VOTE: Final = Word("ngày Hội đồng bỏ phiếu", "the council's vote")
 _DECISION: Final = Word("ngày quyết định", "the decision")
 
 
-def check_dossier_dates(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_dossier_dates(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask about steps that are dated before those on which they rest. The judge accepts any order."""
+    request = rehearsed.request
+    after = rehearsed.after
     t = request.formatter.t
     names: dict[tuple[Word, date, Word, date], list[str]] = {}
-    for envelope in envelopes:
-        for step, day, unit in _dated_steps(envelope):
-            basis = _days_of_dossier(request, after, envelope["subject"], unit)
+    for event in rehearsed.events:
+        for step, day, unit in _dated_steps(event):
+            basis = _days_of_dossier(request, after, event.subject, unit)
             later = [(since, word) for word, since in basis.items() if word != step and day < since]
             if later:
                 since, word = max(later, key=lambda one: one[0])
@@ -43,16 +44,15 @@ def check_dossier_dates(
         yield Question(f"{', '.join(dict.fromkeys(units))}: {text}", answer)
 
 
-def check_undated_appraisals(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_undated_appraisals(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask before an appraisal gets today's date, if its dossier's earlier receipt was also entered only today."""
+    request = rehearsed.request
+    after = rehearsed.after
     t, today = request.formatter.t, local_day(request.now)
-    for envelope in envelopes:
-        is_appraisal = envelope["type"] == b.DossierAppraised.TYPE
-        if not is_appraisal or envelope.get("stated") or envelope.get("correction"):
+    for event, data in rehearsed.new(b.DossierAppraised):
+        if event.stated:
             continue
-        cycle, unit = envelope["subject"], envelope["data"]["unit"]
+        cycle, unit = event.subject, data.unit
         received_on = _days_of_dossier(request, after, cycle, unit).get(_RECEIPT, today)
         if received_on < today == _day_of_step(after, cycle, b.DossierReceived, unit):
             text = t(
@@ -62,15 +62,17 @@ def check_undated_appraisals(
             yield Question(text, t("Thẩm định hôm nay", "It was appraised today"))
 
 
-def _dated_steps(envelope: Mapping[str, Any]) -> Iterator[tuple[Word, date, str]]:
+def _dated_steps(event: Event) -> Iterator[tuple[Word, date, str]]:
     """Yield the step, its date and the unit, for each dossier on which the event rests."""
-    kind, data = envelope["type"], envelope["data"]
-    if kind in wire_names(b.AwardDecidedV2):
-        yield _DECISION, date.fromisoformat(data["decided_on"]), data["unit"]
-    elif kind == b.CouncilVoted.TYPE:
-        yield from ((_VOTE, date.fromisoformat(data["held_on"]), unit) for unit in data["votes"])
-    elif kind == b.DossierAppraised.TYPE and envelope.get("stated"):
-        yield _APPRAISAL, date.fromisoformat(envelope["stated"]), data["unit"]
+    match event.data:
+        case b.AwardDecidedV2(decided_on=day, unit=unit):
+            yield _DECISION, day, unit
+        case b.CouncilVoted(held_on=day, votes=votes):
+            yield from ((_VOTE, day, unit) for unit in votes)
+        case b.DossierAppraised(unit=unit) if event.stated:
+            yield _APPRAISAL, event.stated, unit
+        case _:
+            pass
 
 
 def _days_of_dossier(

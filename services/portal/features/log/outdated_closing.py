@@ -1,40 +1,33 @@
 """First closings of scores whose ranking the newest judge version would compute differently."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from datetime import datetime
+from collections.abc import Iterator
 from decimal import Decimal
-from typing import Any
 
-from services.portal.core.desk.form_validation import UnsignedEvent
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.ledger.activation import pending_activations
-from services.portal.core.ledger.dry_run import try_event
+from services.portal.core.ledger.dry_run import run_event
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.activation_question import running_years
 from services.portal.core.signing.findings import Obstacle
 from services.units import queries as units
-from thidua.clock import local_day, parse_instant
+from thidua.clock import local_day
 from thidua.contracts.units import ScoringClosed
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import hypothetical_event
 lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
+lazy from thidua.contracts import Event
 
 
-def check_first_closing(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Obstacle]:
+def check_first_closing(rehearsed: Rehearsed) -> Iterator[Obstacle]:
     """Refuse a year's first ranking if only the log's older version gives it."""
-    closes = any(envelope["type"] == ScoringClosed.TYPE for envelope in envelopes)
-    if not closes or not pending_activations(after):
+    if not any(rehearsed.all_of(ScoringClosed)) or not pending_activations(rehearsed.after):
         return
-    ledger = request.ledger
-    for envelope in envelopes:
-        event = UnsignedEvent(**{x: envelope[x] for x in UnsignedEvent._fields if x in envelope})
-        # Only a sandbox's form chooses its time.
-        at = parse_instant(envelope["time"]) if "time" in envelope else request.now
-        if event.type == ScoringClosed.TYPE and _would_differ(ledger, request.source, event, at):
-            yield Obstacle(_explain(request, event.subject))
-        ledger = _apply(ledger, request.source, event, at)
+    ledger = rehearsed.request.ledger
+    for event in rehearsed.events:
+        if isinstance(event.data, ScoringClosed) and _would_differ(ledger, event):
+            yield Obstacle(_explain(rehearsed.request, event.subject))
+        ledger = run_event(ledger, event).ledger
 
 
 def years_awaiting_activation(request: DeskRequest) -> list[str]:
@@ -45,30 +38,25 @@ def years_awaiting_activation(request: DeskRequest) -> list[str]:
     waiting = []
     for cycle in running_years(request):
         chair = ledger.officers(cycle, local_day(request.now)).chair
-        closing = UnsignedEvent(ScoringClosed.TYPE, cycle, {})
-        if chair and _would_differ(ledger, f"/units/{chair}", closing, request.now):
+        closing = hypothetical_event(f"/units/{chair}", cycle, request.now, ScoringClosed())
+        if chair and _would_differ(ledger, closing):
             waiting.append(cycle)
     return waiting
 
 
-def _would_differ(ledger: Ledger, source: str, closing: UnsignedEvent, at: datetime) -> bool:
+def _would_differ(ledger: Ledger, closing: Event) -> bool:
     cycle = closing.subject
     if units.published_ranking(ledger.units, cycle) is not None:
         return False
-    places = _places(_apply(ledger, source, closing, at), cycle)
+    places = _places(run_event(ledger, closing).ledger, cycle)
     if places is None:
         return False
     root = ledger.root_authority
     activated = ledger.with_events_applied(
-        hypothetical_event(f"/authorities/{root}", root, at, data)
+        hypothetical_event(f"/authorities/{root}", root, closing.rx, data)
         for data in pending_activations(ledger)
     )
-    return places != _places(_apply(activated, source, closing, at), cycle)
-
-
-def _apply(ledger: Ledger, source: str, event: UnsignedEvent, at: datetime) -> Ledger:
-    data = event.parse_data()
-    return try_event(ledger, source, event.subject, data, at, **event.attributes()).ledger
+    return places != _places(run_event(activated, closing).ledger, cycle)
 
 
 def _places(ledger: Ledger, cycle: str) -> dict[str, tuple[int, Decimal]] | None:

@@ -1,41 +1,36 @@
 """The checks for events that fill or end an officer's seat."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, get_args
+from collections.abc import Iterator
+from typing import get_args
 
 from services.portal.core.desk.elections import is_election_ahead
-from services.portal.core.field_names import dumped_event_field
+from services.portal.core.field_names import event_field
 from services.portal.core.signing.findings import Question
 from thidua.clock import local_day
+from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
 
 
-def check_elections(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_elections(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask about each seat that is filled, or put to a vote, in the place of last year's election."""
-    for one in envelopes:
-        if one.get("correction"):
-            continue
-        if one["type"] == b.OfficerCarriedOver.TYPE:
-            yield from _check_naming(request, after, one["subject"], one["data"])
-        elif dumped_event_field(one["data"], "about") in get_args(b.Office):
-            yield from _check_voting(request, after, one["subject"], one["data"])
+    request = rehearsed.request
+    after = rehearsed.after
+    for event, named in rehearsed.new(b.OfficerCarriedOver):
+        yield from _check_naming(request, after, event.subject, named)
+    for event, data in rehearsed.new(EventData):
+        if event_field(data, "about") in get_args(b.Office):
+            yield from _check_voting(request, after, event.subject, data)
 
 
-def check_kept_grants(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_kept_grants(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask before a term is ended whose holder goes on recording for other units."""
-    for one in envelopes:
-        if one.get("correction") or one["type"] != b.OfficerTermEnded.TYPE:
-            continue
-        cycle = one["subject"]
-        unit = one["data"]["unit"]
-        if after.frame(cycle).recording.units_granted_to(unit):
-            words = request.formatter.for_cycle(cycle)
+    for event, data in rehearsed.new(b.OfficerTermEnded):
+        unit = data.unit
+        if rehearsed.after.frame(event.subject).recording.units_granted_to(unit):
+            words = rehearsed.request.formatter.for_cycle(event.subject)
             text = words.t(
                 "vẫn được nhập thay các đơn vị khác sau khi thôi chức danh. Ký xong, có thể chấm dứt quyền này ở bàn làm việc.",
                 "keeps its right to record for other units after its term. Once you have signed, your desk offers to end that right.",
@@ -52,10 +47,10 @@ def _replaces_election(request: DeskRequest, after: Ledger, cycle: str, office: 
 
 
 def _check_voting(
-    request: DeskRequest, after: Ledger, cycle: str, data: Mapping[str, Any]
+    request: DeskRequest, after: Ledger, cycle: str, data: EventData
 ) -> Iterator[Question]:
-    office = data["about"]
-    is_this_year = dumped_event_field(data, "for_year") == after.frame(cycle).year
+    office = event_field(data, "about")
+    is_this_year = event_field(data, "for_year") == after.frame(cycle).year
     if is_this_year and _replaces_election(request, after, cycle, office):
         words = request.formatter.for_cycle(cycle)
         text = words.t(
@@ -69,11 +64,11 @@ def _check_voting(
 
 
 def _check_naming(
-    request: DeskRequest, after: Ledger, cycle: str, data: Mapping[str, Any]
+    request: DeskRequest, after: Ledger, cycle: str, data: b.OfficerCarriedOver
 ) -> Iterator[Question]:
-    if _replaces_election(request, after, cycle, data["office"]):
+    if _replaces_election(request, after, cycle, data.office):
         words = request.formatter.for_cycle(cycle)
-        office = words.label("office", data["office"])
+        office = words.label("office", data.office)
         text = words.t(
             "Việc ghi tên này thay cho cuộc bầu: hội nghị tổng kết năm trước sẽ không bầu vị trí này nữa. Nếu còn chờ bầu, hãy để trống.",
             "Naming this unit replaces the election: last year's conference will no longer elect to this seat. If the election is still to come, leave the seat empty.",
@@ -81,4 +76,4 @@ def _check_naming(
         answer = words.t(
             "Đơn vị này đã được bầu hoặc được cử", "This unit has been elected or appointed"
         )
-        yield Question(f"{office}: {words.name(data['unit'])}. {text}", answer)
+        yield Question(f"{office}: {words.name(data.unit)}. {text}", answer)

@@ -1,31 +1,29 @@
 """What every review says about the base salary: which one the rewards use, and which signed rewards a new one outdates."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from datetime import date
-from typing import Any
 
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.desk.tasks import task_name
-from services.portal.core.field_names import dumped_event_field
+from services.portal.core.field_names import event_field
 from services.portal.core.ledger.base_salary import UnrecordedSalary, unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Information
 from services.reporting.queries.awards.award_queries import rewards_in_force
-from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import BaseSalarySet
-lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
 lazy from thidua.deciding.registry import Registry
 
 
-def check_salaries(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Information]:
-    """Yield what to say of the events in *envelopes*, which lead to the state *after*."""
+def check_salaries(rehearsed: Rehearsed) -> Iterator[Information]:
+    """Name the base salary of each new reward that the law has changed, and the rewards that a new salary outdates."""
+    request = rehearsed.request
+    after = rehearsed.after
     days: dict[str, set[date]] = {}
-    for envelope in envelopes:
-        decided_on = days.setdefault(parse_subject(envelope["subject"]).authority, set())
-        if dumped_event_field(envelope["data"], "reward") is not None:
-            decided_on.add(date.fromisoformat(envelope["data"]["decided_on"]))
+    for event in rehearsed.events:
+        decided_on = days.setdefault(event.authority, set())
+        if event_field(event.data, "reward") is not None:
+            decided_on.add(event_field(event.data, "decided_on"))
     for authority, decided_on in days.items():
         before = request.ledger.registry(authority)
         registry = after.registry(authority)

@@ -1,21 +1,20 @@
 """The check for a year's rules that drop last year's classes, or keep their thresholds under another total."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from decimal import Decimal
-from typing import Any
 
 from services.portal.core.signing.findings import Question
 from services.units import queries as units
 from thidua.contracts.subject import parse_subject
-lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
 
 
-def check_classes(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
-    """Ask for each year in which *envelopes*, which lead to the state *after*, bring this about."""
-    subjects = {one["subject"] for one in envelopes}
+def check_classes(rehearsed: Rehearsed) -> Iterator[Question]:
+    """Ask for each year in which the events bring this about."""
+    request = rehearsed.request
+    after = rehearsed.after
+    subjects = {event.subject for event in rehearsed.events}
     for cycle in sorted(one for one in subjects if parse_subject(one).is_cycle):
         if _lacks_classes(after, cycle) and not _lacks_classes(request.ledger, cycle):
             text = request.formatter.t(

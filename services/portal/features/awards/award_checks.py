@@ -1,17 +1,17 @@
 """The check of new awards against what the appraisal, the council and the authority have recorded."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Final
+from collections.abc import Iterator, Mapping
+from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Finding, Obstacle, Question
 from services.reporting.queries.rulebook.issuers import find_issuer
-from thidua.contracts import wire_names
 from thidua.contracts.ballots import AwardDecidedV2
 from thidua.deciding.registry import regulation_in_force
 from thidua.words.codes import Word
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
+lazy from services.portal.core.signing.review_checks import Rehearsed
 lazy from thidua_server.rules.awards import Rejection
 
 _REMEDIES: Final[Mapping[Rejection, Word]] = {
@@ -26,17 +26,12 @@ _REMEDIES: Final[Mapping[Rejection, Word]] = {
 }
 
 
-def check_awards(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Finding]:
+def check_awards(rehearsed: Rehearsed) -> Iterator[Finding]:
     """Stop a new award that goes against a recorded rejection. The judge accepts it with a file."""
-    for envelope in envelopes:
-        is_award = envelope["type"] in wire_names(AwardDecidedV2)
-        if is_award and not envelope.get("correction"):
-            data = envelope["data"]
-            yield from _check_award(
-                request, after, envelope["subject"], data["unit"], data["award"]
-            )
+    for event, data in rehearsed.new(AwardDecidedV2):
+        yield from _check_award(
+            rehearsed.request, rehearsed.after, event.subject, data.unit, data.award
+        )
 
 
 def _check_award(

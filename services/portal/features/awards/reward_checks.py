@@ -1,29 +1,22 @@
 """The check for awards that carry no money because their title has no reward multiple."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Final
+from collections.abc import Iterator
 
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Question
-from thidua.contracts import wire_names
 from thidua.contracts.ballots import AwardDecidedV2, AwardDowngraded
-lazy from services.portal.core.ledger.ledger import Ledger
-
-_TITLE_FIELDS: Final = dict.fromkeys(wire_names(AwardDecidedV2), "award") | {
-    AwardDowngraded.TYPE: "to"
-}
-"""The field that names the conferred title, by event type."""
+lazy from services.portal.core.signing.review_checks import Rehearsed
 
 
-def check_rewards(
-    request: DeskRequest, _after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Question]:
+def check_rewards(rehearsed: Rehearsed) -> Iterator[Question]:
     """Ask about each title that is conferred without money. The log holds a blank multiple as zero."""
-    for envelope in envelopes:
-        field = _TITLE_FIELDS.get(envelope["type"])
-        if field and envelope["data"]["reward"] == 0:
-            yield _ask_about_title(request, envelope["subject"], envelope["data"][field])
+    for event, award in rehearsed.all_of(AwardDecidedV2):
+        if award.reward == 0:
+            yield _ask_about_title(rehearsed.request, event.subject, award.award)
+    for event, lesser in rehearsed.all_of(AwardDowngraded):
+        if lesser.reward == 0:
+            yield _ask_about_title(rehearsed.request, event.subject, lesser.to)
 
 
 def _ask_about_title(request: DeskRequest, cycle: str, code: str) -> Question:

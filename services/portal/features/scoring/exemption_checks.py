@@ -1,14 +1,12 @@
 """What a review says about the deadlines from which new members are exempt."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator
 
 from services.portal.core.signing.findings import Information
 from services.units import queries as units
 from thidua_server.rules.exemption_text import describe_exemption
-lazy from services.portal.core.desk.request_context import DeskRequest
-lazy from services.portal.core.ledger.ledger import Ledger
 lazy from services.portal.core.rendering.formatting import Formatter
+lazy from services.portal.core.signing.review_checks import Rehearsed
 lazy from thidua_server.rules.points import Exemption
 
 
@@ -16,12 +14,12 @@ def exemption_sentence(formatter: Formatter, exemption: Exemption) -> str:
     return formatter.t(*describe_exemption(exemption, formatter.name(exemption.unit))) + "."
 
 
-def check_exemptions(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[Information]:
+def check_exemptions(rehearsed: Rehearsed) -> Iterator[Information]:
     """Name each exemption that the events grant or end."""
+    request = rehearsed.request
+    after = rehearsed.after
     before = request.ledger.units
-    subjects = {one["subject"] for one in envelopes}
+    subjects = {event.subject for event in rehearsed.events}
     cycles = {cycle for one in subjects for cycle in units.years_affected(before, after.units, one)}
     for cycle in sorted(cycles):
         formatter = request.formatter.for_cycle(cycle)
