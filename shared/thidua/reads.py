@@ -10,7 +10,7 @@ from datetime import date
 from decimal import Decimal
 from typing import Annotated
 
-from pydantic import AfterValidator, AwareDatetime, BaseModel, ConfigDict, WrapSerializer
+from pydantic import AfterValidator, AwareDatetime, BaseModel, ConfigDict, Field, WrapSerializer
 
 __all__ = [
     "Ballot",
@@ -60,7 +60,7 @@ class Report(_Model):
     rx: AwareDatetime
     period: str | None = None
     summary: str | None = None
-    figures: _FrozenMapping[Decimal] = _FrozenDict()
+    figures: _FrozenMapping[Decimal] = Field(default_factory=_FrozenDict)
     evidence: tuple[CitedFile, ...] = ()
 
 
@@ -123,7 +123,7 @@ class Ballot(_Model):
     round: int = 1
     nominees: tuple[str, ...] = ()
     closes: AwareDatetime | None = None
-    votes: _FrozenMapping[int] = _FrozenDict()
+    votes: _FrozenMapping[int] = Field(default_factory=_FrozenDict)
     needed: int | None = None
     passed: tuple[str, ...] = ()
     chosen: tuple[str, ...] = ()
@@ -187,6 +187,6 @@ class Task(_Model):
     overdue: bool = False
     last_day: date | None = None
     until: AwareDatetime | None = None
-    ids: _FrozenMapping[str | int] = _FrozenDict()
+    ids: _FrozenMapping[str | int] = Field(default_factory=_FrozenDict)
     url: str = ""
     file: CitedFile | None = None
