@@ -219,6 +219,8 @@ def serve_proxy(
     async def run_server() -> None:
         async with client:
             await server.serve([listening])
+            # The server cancels the requests that still wait, but returns before they have closed their connections.
+            await asyncio.gather(*server.server_state.tasks, return_exceptions=True)
 
     serving = threading.Thread(target=asyncio.run, args=(run_server(),), name="one-site")
     serving.start()

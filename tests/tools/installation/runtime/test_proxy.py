@@ -1,5 +1,6 @@
 """The proxy in front of the processes of one machine."""
 
+import gc
 import socket
 from concurrent.futures import ThreadPoolExecutor
 
@@ -30,3 +31,5 @@ def test_a_request_that_waits_when_the_proxy_stops_is_told_to_retry():
             forwarded, _ = silent.accept()
         forwarded.close()
         assert (waiting.result().status_code, waiting.result().headers["retry-after"]) == (503, "2")
+    # An unclosed connection must fail this test, and not whichever one the collector interrupts.
+    gc.collect()
