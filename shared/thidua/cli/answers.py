@@ -22,7 +22,9 @@ from thidua.client.identity import (
     UnsetError,
     find_identity,
 )
+from thidua.client.lost_events import NotLostError, loss_reason
 from thidua.client.outbox import Item, NotInOutboxError, Outbox, State
+from thidua.client.outbox_state import IN_LOG
 from thidua.client.results import blocked_reason
 from thidua.errors import MalformedError, RejectError, RetryError, SignatureError, ThiduaError
 from thidua.language import Message, both, concat, join
@@ -39,6 +41,7 @@ lazy from thidua.custody.record import OtherElectionError, OtherHistoryError
 lazy from thidua.voting.faults import BallotFaultError
 
 SCHEMA_VERSION: Final = 1
+_FAILED_STATES: Final = frozenset({State.REFUSED, State.STUCK, State.LOST, State.DROPPED})
 
 
 class Exit(IntEnum):
@@ -53,7 +56,7 @@ class Exit(IntEnum):
     REFUSED = 3
     """
     The event was refused or is invalid: correct it, and send it as a new event. If its key or origin was
-    rejected, repair that and flush the outbox instead.
+    rejected, repair that and flush the outbox instead. If a restore has lost it, resend it or give it up.
     """
     UNPROVEN = 4
     """A signature, a proof or a backup failed verification. Do not rely on the data."""
@@ -62,7 +65,7 @@ class Exit(IntEnum):
     UNAVAILABLE = 7
     """A server is unavailable, or the event is not decided yet. Running the command again is safe."""
     PARTLY = 8
-    """Some events were recorded, and some were refused or have lost a file."""
+    """Some events were recorded, and some were refused, are lost or have lost a file."""
     NOT_CHECKED = 9
     """Something could not be checked, or a paper differs from the log."""
     BROKEN_PIPE = 141
@@ -222,7 +225,7 @@ def exit_of(error: ThiduaError) -> Exit:
             return Exit.USAGE
         case PolicyFileError() | ProofFileError():
             return Exit.USAGE
-        case NotInOutboxError() | NoReceiptError():
+        case NotInOutboxError() | NoReceiptError() | NotLostError():
             return Exit.NOT_FOUND
         case SignatureError() | ArchiveFaultError() | NotAuthenticError() | NotFollowingError():
             return Exit.UNPROVEN
@@ -254,7 +257,8 @@ def _held_line(service: str, reason: str) -> str:
 
 
 def note_delivery(client: PublisherClient) -> None:
-    """Print why events are still queued, and warn if this machine's clock is wrong."""
+    """Print why events are still queued, name the lost ones, and warn if this machine's clock is wrong."""
+    note_lost(client.outbox)
     for service, hold in client.held_back.items():
         if hold.summary not in CATALOGUE:
             note(_held_line(service, hold.reason))
@@ -266,6 +270,12 @@ def note_delivery(client: PublisherClient) -> None:
         note(STAYS_QUEUED)
     if client.door.clock_warning is not None:
         note(client.door.clock_warning)
+
+
+def note_lost(outbox: Outbox) -> None:
+    """Say what to do about each event that a restore has lost."""
+    for item in outbox.lost:
+        note(loss_reason(item))
 
 
 def _is_signer_rejected(client: PublisherClient) -> bool:
@@ -297,7 +307,7 @@ def note_blockers(outbox: Outbox, items: Iterable[Item]) -> None:
 def outcome_of(items: Iterable[Item]) -> Exit:
     """Return the exit code that summarises the states of outbox events."""
     states = [item.state for item in items]
-    failed = [state for state in states if state in (State.REFUSED, State.STUCK, State.DROPPED)]
+    failed = [state for state in states if state in _FAILED_STATES]
     if failed:
         return Exit.REFUSED if len(failed) == len(states) else Exit.PARTLY
     if any(state in (State.QUEUED, State.SIGNED) for state in states):
@@ -311,6 +321,7 @@ _STATE_LABELS: Final = {
     State.STUCK: both("bị trả lại, cần sửa", "rejected, needs correction"),
     State.RECORDED: both("đã ghi", "recorded"),
     State.REFUSED: both("bị từ chối", "refused"),
+    State.LOST: both("bị mất khi khôi phục sổ", "lost in a restore"),
     State.DROPPED: both("đã bỏ", "dropped"),
 }
 
@@ -335,7 +346,7 @@ def line_of(item: Item) -> str:
     answer = item.answer or {}
     event = [f"{item.n}", item.id, item.type, item.subject]
     outcome = [_STATE_LABELS[item.state]]
-    if answer.get("position") is not None:
+    if item.state in IN_LOG and answer.get("position") is not None:
         outcome.append(both("vị trí", "position") + f" {answer['position']}")
     # Scripts read the columns of the form with both languages. A person wants the answer first.
     first = join("\t", [*outcome, *event])

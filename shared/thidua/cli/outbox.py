@@ -22,6 +22,7 @@ from thidua.cli.answers import (
     note,
     note_blockers,
     note_delivery,
+    note_lost,
     show,
 )
 from thidua.cli.help import command_help
@@ -42,6 +43,14 @@ app = typer.Typer(
 _MISSING_FILE: Final = both(
     "sự kiện đã được gửi lại, nhưng máy chủ thiếu tệp này. Hãy tải lên lại bằng thidua evidence put, trừ khi tệp đã bị gỡ.",
     "the event was resent, but the server lacks this file. Upload it again with thidua evidence put, unless it was taken down.",
+)
+_KEY_REJECTED: Final = both(
+    "trang không nhận khóa này, nên chưa đối chiếu được hộp gửi với sổ. Hãy kiểm tra origin, kid và key_file trong thidua.toml. "
+    "Nếu khóa đã bị thu hồi, hoặc bị mất khi khôi phục sổ, hãy xin cơ quan chủ trì lời mời mới, chạy thidua key join, "
+    "rồi chạy lại lệnh này với cùng hộp gửi: lệnh sẽ nêu các sự kiện bị mất.",
+    "the site rejects this key, so the outbox was not compared with the log. Check origin, kid and key_file in thidua.toml. "
+    "If the key was revoked, or lost in a restore, ask the authority for a new invitation, run thidua key join, "
+    "and flush the same outbox again: that names any lost events.",
 )
 
 
@@ -73,7 +82,7 @@ def _describe_wait(seconds: int) -> str:
 
 
 @app.command("list")
-@command_help("Liệt kê sự kiện chưa gửi xong.", examples=["thidua outbox list --all"])
+@command_help("Liệt kê sự kiện chưa gửi xong hoặc bị mất.", examples=["thidua outbox list --all"])
 def list_outbox(
     source: Source = None,
     origin: Origin = None,
@@ -90,17 +99,23 @@ def list_outbox(
     ] = False,
     as_json: AsJson = False,
 ) -> None:
-    """List unsent events, one per line, tab-separated."""
+    """List unsent and lost events, one per line, tab-separated."""
     box = identity(source=source, origin=origin, outbox=outbox).outbox()
     described = _describe_outbox(box, as_json=as_json)
-    items = box.items if everything else box.unsent
+    items = box.items if everything else sorted([*box.unsent, *box.lost], key=lambda item: item.n)
     show(
-        {"unsent": len(box.unsent), "events": [document_of(item) for item in items], **described},
+        {
+            "unsent": len(box.unsent),
+            "lost": len(box.lost),
+            "events": [document_of(item) for item in items],
+            **described,
+        },
         [line_of(item) for item in items],
         as_json=as_json,
     )
     if not as_json:
         note_blockers(box, items)
+        note_lost(box)
         note(f"{len(box.unsent)} " + both("chưa gửi xong", "unsent"))
 
 
@@ -109,7 +124,7 @@ def list_outbox(
     """
     Gửi những gì chưa gửi.
 
-    Mã thoát 0: đã gửi hết; 3 hoặc 8: tất cả hoặc một số bị từ chối, cần sửa hay thiếu tệp; 7: còn sự kiện chưa gửi, hoặc chưa đối chiếu được với sổ.
+    Mã thoát 0: đã gửi hết; 3 hoặc 8: tất cả hoặc một số bị từ chối, bị mất, cần sửa hay thiếu tệp; 7: còn sự kiện chưa gửi, hoặc chưa đối chiếu được với sổ.
     """,
     examples=["thidua outbox flush --patience 60"],
 )
@@ -142,22 +157,22 @@ def flush_outbox(
         ),
     ] = False,
     resend: Annotated[
-        str | None,
+        list[str] | None,
         typer.Option(
             metavar="ID",
             help=both(
-                "Gửi lại sự kiện kết thúc hoặc phê duyệt này, bị mất khi khôi phục sổ, nếu sổ nhận được.",
-                "Resend this closing or approval, which a restore has lost, if the log would accept it.",
+                "Gửi lại sự kiện bị mất khi khôi phục sổ; sự kiện tính là đến hôm nay. Có thể nêu nhiều lần.",
+                "Resend this event, which a restore has lost; it counts as arriving today. Can be repeated.",
             ),
         ),
     ] = None,
     give_up: Annotated[
-        str | None,
+        list[str] | None,
         typer.Option(
             metavar="ID",
             help=both(
-                "Gửi sự kiện bị mất này dù bị từ chối hẳn, để các sự kiện sau không phải chờ. Sau đó hãy gửi nội dung ấy với mã mới.",
-                "Send this lost event even if it is refused for good, so that later ones stop waiting. Then publish it under a new ID.",
+                "Bỏ sự kiện bị mất này, không gửi lại. Có thể nêu nhiều lần.",
+                "Drop this lost event without sending it. Can be repeated.",
             ),
         ),
     ] = None,
@@ -167,19 +182,20 @@ def flush_outbox(
     """
     Send all unsent events, in order.
 
-    Exit 0: all were sent; 3 or 8: all or some were refused, need correction or have lost a file; 7: some are
+    Exit 0: all were sent; 3 or 8: all or some were refused, are lost, need correction or have lost a file; 7: some are
     still unsent, or the outbox could not be compared with the log.
     """
     client = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     ).client(wait=wait)
     described = _describe_outbox(client.outbox, as_json=as_json)
-    client.requested = resend
-    client.given_up = give_up
     with closing(client.door):
-        flushed = client.flush(patience=patience, adopt=adopt)
+        flushed = client.flush(
+            patience=patience, adopt=adopt, resend=resend or (), give_up=give_up or ()
+        )
     items = sorted(
-        {item.n: item for item in (*flushed.settled, *flushed.unsent)}.values(), key=lambda i: i.n
+        {item.n: item for item in (*flushed.settled, *flushed.unsent, *flushed.lost)}.values(),
+        key=lambda i: i.n,
     )
     waits = {
         item.n: round(time_waited(item, client.now()).total_seconds()) for item in flushed.settled
@@ -189,6 +205,7 @@ def flush_outbox(
             "recorded": len(flushed.recorded),
             "refused": len(flushed.refused),
             "unsent": len(flushed.unsent),
+            "lost": len(flushed.lost),
             "held": flushed.held,
             "uncompared": flushed.uncompared,
             **described,
@@ -225,6 +242,9 @@ def flush_outbox(
             )
         )
         code = Exit.UNAVAILABLE
+    if flushed.signer_fault is not None and code is Exit.GOOD:
+        note(concat(f"{flushed.signer_fault}: ", _KEY_REJECTED))
+        code = Exit.REFUSED
     if flushed.uncompared and code is Exit.GOOD:
         for reason in dict.fromkeys(flushed.uncompared.values()):
             note(reason)
@@ -246,9 +266,9 @@ def flush_outbox(
 @app.command("receipts")
 @command_help(
     """
-    Xuất biên nhận để kiểm tra sổ.
+    Xuất biên nhận để kiểm tra hoặc khôi phục sổ.
 
-    Dùng cho `thidua verify --receipts`. Kết quả có nội dung các sự kiện, kể cả sự kiện bị từ chối.
+    Dùng cho `thidua verify --receipts` và `recover --receipts`. Kết quả có nội dung các sự kiện, kể cả sự kiện bị từ chối.
     """,
     examples=["thidua outbox receipts > receipts.txt"],
 )
@@ -256,9 +276,9 @@ def export_receipts(
     source: Source = None, origin: Origin = None, outbox: OutboxFolder = None
 ) -> None:
     """
-    Print the signed receipts and events, for an audit.
+    Print the signed receipts and events, for an audit or a recovery.
 
-    Give them to `thidua verify --receipts`. The output contains the events' content, including that of
+    Give them to `thidua verify --receipts` or `recover --receipts`. The output contains the events' content, including that of
     refused ones.
     """
     lines = identity(source=source, origin=origin, outbox=outbox).outbox().evidence()

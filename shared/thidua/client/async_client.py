@@ -105,9 +105,13 @@ class AsyncClient:
         """Do what :meth:`Client.dry_run` does."""
         return await self._run(lambda: self._client.dry_run(event, subject, **attributes))
 
-    async def flush(self, *, patience: float = 0.0) -> list[Result]:
+    async def flush(
+        self, *, patience: float = 0.0, resend: Collection[str] = (), give_up: Collection[str] = ()
+    ) -> list[Result]:
         """Do what :meth:`Client.flush` does."""
-        return await self._run(lambda: self._client.flush(patience=patience))
+        return await self._run(
+            lambda: self._client.flush(patience=patience, resend=resend, give_up=give_up)
+        )
 
     async def read(self, path: str, /, **query: str | int) -> Reading:
         """Do what :meth:`Client.read` does."""

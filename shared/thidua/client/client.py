@@ -203,16 +203,24 @@ class Client:
         )
 
     @_noting_remedy()
-    def flush(self, *, patience: float = 0.0) -> list[Result]:
-        """Send the waiting events, retrying for *patience* seconds, and return the result of each."""
+    def flush(
+        self, *, patience: float = 0.0, resend: Collection[str] = (), give_up: Collection[str] = ()
+    ) -> list[Result]:
+        """
+        Send the waiting events, retrying for *patience* seconds, and return the result of each.
+
+        Each event that a restore has lost is ``Rejected``, until a person names its ID in *resend* or *give_up*.
+        """
         with self._open_sender(patience + self._timeout) as sender:
             numbers = {item.n for item in sender.outbox.unsent}
             delay = None
             missing_files = {}
             try:
-                flushed = sender.flush(patience=patience)
+                flushed = sender.flush(patience=patience, resend=resend, give_up=give_up)
                 missing_files = flushed.missing_files
-                numbers.update(item.n for item in (*flushed.settled, *flushed.unsent))
+                numbers.update(
+                    item.n for item in (*flushed.settled, *flushed.unsent, *flushed.lost)
+                )
             except LockedError:
                 delay = _ANOTHER_WORKER
             results = []

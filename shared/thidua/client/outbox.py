@@ -25,7 +25,14 @@ from thidua.client.call import stop_if_cancelled
 from thidua.client.door_client import NoTypeError, Publisher
 from thidua.client.holds import is_signer_fault
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
-from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
+from thidua.client.outbox_store import (
+    CORRECTIONS_VERSION,
+    JOURNAL,
+    LOSSES_VERSION,
+    UNSENT_STATES,
+    OutboxStore,
+    require_version,
+)
 from thidua.client.outgoing import Outgoing
 from thidua.client.repeats import RETURN_REASON, event_to_send, latest_about_item
 from thidua.clock import format_instant, parse_rfc3339
@@ -111,10 +118,11 @@ _UNSENT: Final = f"e.{UNSENT_STATES}"
 _IN_LOG: Final = "e.state IN ('recorded', 'refused')"
 _INSERT_RECEIPT: Final = "INSERT OR IGNORE INTO receipts VALUES (?)"
 _SELECT_EVIDENCE: Final = """
-SELECT jws FROM receipts UNION ALL SELECT s.jws FROM signatures s JOIN events e ON e.signed = s.hash
+SELECT jws FROM receipts UNION ALL SELECT s.jws FROM signatures s JOIN events e ON e.n = s.n
+WHERE e.signed = s.hash OR e.n IN (SELECT n FROM lost_events)
 """
 _SELECT_REOPENED: Final = """
-SELECT e.n, s.hash, e.answer FROM events e JOIN signatures s ON s.hash = e.signed
+SELECT e.n, e.answer FROM events e JOIN signatures s ON s.hash = e.signed
 WHERE e.state = 'signed' AND e.answer IS NOT NULL AND s.kid = ? AND s.service = ? ORDER BY e.n
 """
 
@@ -151,6 +159,19 @@ class Outbox:
     def stuck(self) -> list[Item]:
         """The permanently rejected events that a user must correct, in order."""
         return self._select_items("WHERE e.state = ? ORDER BY e.n", State.STUCK)
+
+    @property
+    def lost(self) -> list[Item]:
+        """The events that a restore has lost, and that nobody has resent or given up, in order."""
+        condition = "e.n IN (SELECT n FROM lost_events) AND e.state = ?"
+        return self._select_items(f"WHERE {condition} ORDER BY e.n", State.LOST)
+
+    @property
+    def chains(self) -> list[tuple[str, str]]:
+        """Each key and service with events in the log, including the office's former keys."""
+        with self._store.reading() as connection:
+            query = "SELECT kid, service FROM heads WHERE seq > 0 ORDER BY kid, service"
+            return connection.execute(query).fetchall()
 
     @property
     def services(self) -> list[str]:
@@ -403,7 +424,7 @@ class Outbox:
                 connection.executemany(_INSERT_RECEIPT, ((token,) for token in tokens))
 
     def evidence(self) -> list[str]:
-        """Return the lines of a receipts file: every signed receipt and the current signed form of every event."""
+        """Return the lines of a receipts file: every signed receipt, each event's current signed form, and those that were lost."""
         with self._store.reading() as connection:
             return [row[0] for row in connection.execute(_SELECT_EVIDENCE)]
 
@@ -432,32 +453,36 @@ class Outbox:
         with self._store.changing() as connection:
             _store_chain_head(connection, kid, service, head)
 
-    def lost(self, kid: str, service: str, head: ChainHead) -> list[Item]:
+    def mark_lost(self, kid: str, service: str, head: ChainHead) -> None:
         """
-        Mark events as unsent because the server's log has lost them, and return those events.
+        Mark as lost the recorded events of a chain after *head*, the last event that the log still has.
 
-        The argument *head* refers to the last event that the log still has. The later events are sent again
-        with the same signed bytes.
+        A refused event stays refused, because it never counted.
         """
-        lost_items = self.after(kid, service, head)
+        self.confirm(kid, service)
+        missing = self.after(kid, service, head)
         with self._store.changing() as connection:
             _store_chain_head(connection, kid, service, head)
-            reopened = connection.execute(_SELECT_REOPENED, (kid, service))
-            outcomes = {number: json.loads(receipt)["outcome"] for number, _, receipt in reopened}
-            outcomes |= {item.n: item.state for item in lost_items}
-            for number, outcome in outcomes.items():
-                _update_item(connection, number, State.SIGNED)
-                connection.execute(
-                    "INSERT OR REPLACE INTO lost_events VALUES (?, ?)",
-                    (number, outcome == State.RECORDED),
-                )
-        return lost_items
+            for item in missing:
+                if item.state is State.RECORDED:
+                    require_version(connection, LOSSES_VERSION)
+                    _update_item(connection, item.n, State.LOST, item.answer)
+                    connection.execute(
+                        "INSERT OR REPLACE INTO lost_events VALUES (?, 1)", (item.n,)
+                    )
 
-    def lost_events(self) -> dict[int, bool]:
-        """Return the numbers of the events that the log has ever lost, and whether each had been recorded."""
+    def ever_lost(self) -> set[int]:
+        """Return the numbers of the events that the log has ever lost."""
         with self._store.reading() as connection:
-            rows = connection.execute("SELECT n, was_recorded FROM lost_events")
-            return {number: bool(was_recorded) for number, was_recorded in rows}
+            return {number for (number,) in connection.execute("SELECT n FROM lost_events")}
+
+    def resend(self, item: Item) -> None:
+        """Queue a lost event again, to be signed anew with its first time and ID."""
+        with self._store.changing() as connection:
+            connection.execute(
+                "UPDATE events SET state = ?, answer = NULL, signed = NULL WHERE n = ? AND state = ?",
+                (State.QUEUED, item.n, State.LOST),
+            )
 
     def reopen(self, number: int) -> Item:
         """
@@ -477,8 +502,12 @@ class Outbox:
         """
         with self._store.reading() as connection:
             reopened = connection.execute(_SELECT_REOPENED, (kid, service)).fetchall()
-        self.settle((event_hash, json.loads(receipt)) for _, event_hash, receipt in reopened)
-        return [number for number, _, _ in reopened]
+        if reopened:
+            with self._store.changing() as connection:
+                for number, text in reopened:
+                    receipt = json.loads(text)
+                    _update_item(connection, number, State(receipt["outcome"]), receipt)
+        return [number for number, _ in reopened]
 
     def drop(self, number: int) -> Item:
         """
@@ -488,7 +517,7 @@ class Outbox:
         """
         with self._store.changing() as connection:
             item = _load_item(connection, number)
-            if item.state not in (State.QUEUED, State.STUCK):
+            if item.state not in (State.QUEUED, State.STUCK, State.LOST):
                 raise NotDroppableError(number, item.state)
             _update_item(connection, number, State.DROPPED, item.answer)
         return replace(item, state=State.DROPPED)
@@ -593,7 +622,7 @@ def _insert_item(
     if event.paper:
         paper = json.dumps(event.paper)
     if event.correction is not None or event.paper:
-        connection.execute(f"PRAGMA user_version = {CORRECTIONS_VERSION}")
+        require_version(connection, CORRECTIONS_VERSION)
     values = (
         event.id,
         event.type,

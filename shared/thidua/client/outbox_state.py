@@ -25,6 +25,8 @@ class State(StrEnum):
     RECORDED = "recorded"
     REFUSED = "refused"
     """Logged as refused, with the reason. The event keeps its place in the chain, and the next one follows it."""
+    LOST = "lost"
+    """Once recorded, but missing from the log since a restore. Only a person resends it or gives it up."""
     DROPPED = "dropped"
 
 
@@ -73,7 +75,7 @@ class Item:
     An event in the outbox.
 
     ``answer`` is the receipt once the event is in the log. If the server rejected the event permanently, it
-    is the server's error response.
+    is the server's error response. A lost event keeps the receipt that it had.
     """
 
     n: int

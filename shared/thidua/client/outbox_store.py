@@ -37,6 +37,8 @@ MOVED: Final = "moved-to-sqlite3"
 _SCHEMA_VERSION: Final = 1
 CORRECTIONS_VERSION: Final = 2
 """The version of an outbox that holds a correction or a record. Release 0.2.0 refuses it, because it would drop their attributes."""
+LOSSES_VERSION: Final = 3
+"""The version of an outbox that has held a lost event. Releases up to 0.14.0 refuse it, because they do not know that state."""
 _LOCK_TIMEOUT: Final = 60.0
 """Seconds to wait for another process's lock on the database; a change takes milliseconds."""
 UNSENT_STATES: Final = "state IN ('queued', 'signed', 'stuck')"
@@ -136,13 +138,14 @@ class OutboxStore:
         is_present = self.exists()
         if is_present and not self._created:
             with closing(_connect_to_sqlite(self.path)) as connection:
-                [version] = connection.execute("PRAGMA user_version").fetchone()
-                if version > CORRECTIONS_VERSION:
+                version = _version_of(connection)
+                if version > LOSSES_VERSION:
                     raise NewerOutboxError(f"{STORE} {version}")
                 if version:
                     _add_column(connection, "correction")
                     _add_column(connection, "paper")
                     connection.executescript(_LATER_TABLES)
+                    _mark_held_events_as_lost(connection)
             self._created = bool(version)
         self._created = self._created and is_present
         return self._created
@@ -178,6 +181,39 @@ def _connect_to_sqlite(database: Path | str) -> sqlite3.Connection:
     # EXTRA makes an acknowledged change survive a power failure too.
     connection.execute("PRAGMA synchronous = EXTRA")
     return connection
+
+
+def require_version(connection: sqlite3.Connection, version: int) -> None:
+    """Raise the outbox's format to at least *version*, within the caller's transaction."""
+    if _version_of(connection) < version:
+        connection.execute(f"PRAGMA user_version = {version}")
+
+
+def _version_of(connection: sqlite3.Connection) -> int:
+    return int(connection.execute("PRAGMA user_version").fetchone()[0])
+
+
+def _mark_held_events_as_lost(connection: sqlite3.Connection) -> None:
+    """Convert the lost events that release 0.14.0 left as unsent, so that no flush sends them by itself."""
+    condition = "state = 'signed' AND n IN (SELECT n FROM lost_events)"
+
+    def is_needed() -> bool:
+        query = f"SELECT 1 FROM events WHERE {condition}"  # noqa: S608 - a constant
+        is_old = _version_of(connection) < LOSSES_VERSION
+        return is_old and connection.execute(query).fetchone() is not None
+
+    if not is_needed():
+        return
+    connection.execute("BEGIN IMMEDIATE")
+    # Another process may have converted them, and resent one, while this one waited for the lock.
+    if is_needed():
+        connection.execute(
+            "UPDATE events SET state = iif("  # noqa: S608 - a constant
+            "(SELECT was_recorded FROM lost_events l WHERE l.n = events.n), 'lost', 'dropped'"
+            f") WHERE {condition}"
+        )
+        require_version(connection, LOSSES_VERSION)
+    connection.execute("COMMIT")
 
 
 def _add_column(connection: sqlite3.Connection, name: str) -> None:

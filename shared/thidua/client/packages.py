@@ -176,16 +176,11 @@ def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datet
 
 
 def _signable_events_by_service(outbox: Outbox) -> list[list[Item]]:
-    """
-    Group the unsent events by service for signing, omitting a rejected or lost event and all that follow it.
-
-    Only a flush can tell whether an event that a restore has lost may be resent yet.
-    """
+    """Group the unsent events by service for signing, omitting a rejected event and all that follow it."""
     runs: dict[str, list[Item]] = {}
-    lost = outbox.lost_events()
     blocked: set[str] = set()
     for item in outbox.unsent:
-        if item.state is State.STUCK or lost.get(item.n):
+        if item.state is State.STUCK:
             blocked.add(item.service)
         if item.service not in blocked:
             runs.setdefault(item.service, []).append(item)

@@ -12,7 +12,6 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
-from itertools import takewhile
 from secrets import randbelow
 from typing import Any, Final
 
@@ -23,9 +22,10 @@ from thidua.client.door_client import (
     DoorUnreachableError,
     Publisher,
     Reply,
+    refusal_error,
 )
 from thidua.client.holds import Hold, busy_hold, hold_of, is_signer_fault
-from thidua.client.lost_events import reason_to_hold
+from thidua.client.lost_events import select_lost
 from thidua.client.neutral_names import citations_in
 from thidua.client.outbox import Item, Outbox, State, Version
 from thidua.client.outbox_state import IN_LOG
@@ -97,6 +97,10 @@ class Flushed:
     """Why a service's earlier events could not be found in the log. Unless this is empty, some may be lost."""
     missing_files: dict[int, tuple[str, ...]] = field(default_factory=dict)
     """The hashes of the files that each resent event cites and the server lacks, by the event's number."""
+    lost: tuple[Item, ...] = ()
+    """The events that a restore has lost, and that a person must resend or give up."""
+    signer_fault: str | None = None
+    """The refusal code, if the comparison failed because the site rejects the key."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "held", {name: str(why) for name, why in self.held.items()})
@@ -190,10 +194,6 @@ class PublisherClient:
     """Whether a repeated event keeps its receipt while the log cannot be asked. A flush still finds a lost event."""
     is_redirected: bool = field(default=False, init=False, repr=False)
     """Whether the door's address overrides that of the settings to which the outbox belongs."""
-    requested: str | None = field(default=None, init=False, repr=False)
-    """The ID of a lost closing or approval that a person has asked to resend."""
-    given_up: str | None = field(default=None, init=False, repr=False)
-    """The ID of a lost event that is resent even if that gets it refused."""
     held_back: dict[str, Hold] = field(default_factory=dict, init=False, repr=False)
     """The reason for which the latest attempt left each service's events unsent."""
     find_successor: Callable[[Publisher], Publisher] | None = field(
@@ -339,11 +339,18 @@ class PublisherClient:
             is not None
         )
 
-    def flush(self, *, patience: float = 0.0, adopt: bool = False) -> Flushed:
+    def flush(
+        self,
+        *,
+        patience: float = 0.0,
+        adopt: bool = False,
+        resend: Collection[str] = (),
+        give_up: Collection[str] = (),
+    ) -> Flushed:
         """
         Send all unsent events; the argument *patience* is the number of seconds for which to retry transient failures.
 
-        Events that the log has lost in a restore are sent again, each once the log would accept it.
+        Events that the log has lost in a restore are only reported, unless *resend* or *give_up* has their IDs.
 
         Raises ``LockedError`` if another process is still sending after *patience* seconds. Raises
         ``ForkedError`` if another system has used the same signing key, unless *adopt* is true; every
@@ -352,9 +359,13 @@ class PublisherClient:
         deadline = self.clock() + patience
         backoff = pauses(self.chance, self.longest_pause)
         numbers: list[int] = []
+        if resend or give_up:
+            with self._sending(deadline):
+                self._decide_lost_events(resend, give_up, adopt=adopt)
         while True:
             with self._sending(deadline):
-                errors = self._requeue_lost_events(adopt=adopt)
+                # Sending compares the chains that it continues.
+                errors = self._find_lost_events(self.outbox.services, adopt=adopt)
                 waiting = [item.n for item in self.outbox.unsent]
                 progress = self._send_round(adopt=adopt)
             numbers += [*self._keep_sending(progress, SERVICES, deadline, adopt=adopt), *waiting]
@@ -366,7 +377,7 @@ class PublisherClient:
         # Another worker may have delivered some events between the rounds.
         items = map(self.outbox.item, dict.fromkeys(numbers))
         settled = tuple(item for item in items if item.state in IN_LOG)
-        lost = self.outbox.lost_events()
+        lost = self.outbox.ever_lost()
         resent = [item for item in settled if item.n in lost]
         return Flushed(
             settled,
@@ -374,7 +385,30 @@ class PublisherClient:
             {service: hold.summary for service, hold in self.held_back.items()},
             {service: message_of(error) for service, error in errors.items()},
             {item.n: hashes for item in resent if (hashes := self._find_missing_files(item))},
+            tuple(self.outbox.lost),
+            self._find_signer_fault(errors.values()),
         )
+
+    def _find_signer_fault(self, errors: Collection[ThiduaError]) -> str | None:
+        for error in errors:
+            if isinstance(error, DoorBusyError) and not self.hold_for(error).retry:
+                return error.code
+        return None
+
+    def _decide_lost_events(
+        self, resend: Collection[str], give_up: Collection[str], *, adopt: bool
+    ) -> None:
+        """Queue or drop the lost events with these IDs. A mistyped ID changes nothing."""
+        for error in self._find_lost_events((), adopt=adopt).values():
+            if isinstance(error, RetryError):
+                raise error
+        lost = self.outbox.lost
+        dropped = select_lost(lost, give_up)
+        resent = select_lost(lost, resend)
+        for item in dropped:
+            self.outbox.drop(item.n)
+        for item in resent:
+            self.outbox.resend(item)
 
     def _find_missing_files(self, item: Item) -> tuple[str, ...]:
         """Return the cited files that the server lacks for a resent *item*. The outbox has no files to resend."""
@@ -403,34 +437,61 @@ class PublisherClient:
                 self.publisher = self.find_successor(self.publisher)
             yield
 
-    def _requeue_lost_events(self, *, adopt: bool) -> dict[str, ThiduaError]:
+    def _find_lost_events(self, skipped: Collection[str], *, adopt: bool) -> dict[str, ThiduaError]:
         """
-        Mark as unsent the outbox's events that the log has lost in a restore. Return what prevented that, by service.
+        Mark the events that the log has lost in a restore, or has got back. Return what prevented that, by service.
 
-        This covers the services that have no unsent events, because sending checks only those that do.
+        The current key's chains to the *skipped* services are left out.
         """
         errors: dict[str, ThiduaError] = {}
-        for service in sorted(set(SERVICES) - set(self.outbox.services)):
-            try:
-                self._compare_chain(service)
-            except ForkedError as error:
-                if not adopt:
-                    errors[service] = error
-            except RetryError as error:
-                # The other requests would only wait as long again.
-                return errors | {service: error}
+        service = ""
+        try:
+            for item in self.outbox.lost:
+                service = item.service
+                self._settle_if_put_back(item)
+            for kid, service in self.outbox.chains:
+                if kid != self.publisher.kid:
+                    self._compare_former_chain(kid, service)
+                elif service in skipped:
+                    continue
+                elif (forked := self._compare_chain(service)) is not None and not adopt:
+                    errors[service] = forked
+        except RetryError as error:
+            # The other requests would only wait as long again.
+            errors[service] = error
         return errors
 
-    def _compare_chain(self, service: str) -> None:
+    def _settle_if_put_back(self, item: Item) -> None:
+        """Store the receipt of a lost event that a later recovery has brought back."""
+        if item.signed is not None and (receipt := self.fetch_receipt(item.signed.hash)):
+            self.outbox.settle([(item.signed.hash, receipt)])
+
+    def _compare_chain(self, service: str) -> ForkedError | None:
         kid = self.publisher.kid
         known = self.outbox.head(kid, service)
-        if not known.seq or (log_head := self.door.head(kid, service)) == known:
-            return
+        log_head = self.door.head(kid, service)
         if log_head.seq < known.seq and self._is_part_of_own_chain(log_head, kid, service):
-            self._confirmed_chains.clear()
-            self.outbox.lost(kid, service, log_head)
-        elif self.fetch_receipt(known.hash) is None:
-            raise ForkedError(kid, service, known, log_head)
+            self._mark_lost(kid, service, log_head)
+        elif log_head != known and self.fetch_receipt(known.hash) is None:
+            return ForkedError(kid, service, known, log_head)
+        return None
+
+    def _compare_former_chain(self, kid: str, service: str) -> None:
+        """Search backwards by receipts, because the log may have lost the key itself."""
+        known = head = self.outbox.head(kid, service)
+        while (version := self.outbox.version(head.hash)) is not None:
+            reply = self.door.receipt(version.hash)
+            if reply.in_log:
+                break
+            if reply.document.get("code") != Code.RECEIPT_UNKNOWN:
+                raise refusal_error(self.door.url, reply)
+            head = ChainHead(version.seq - 1, version.prev)
+        if head != known:
+            self._mark_lost(kid, service, head)
+
+    def _mark_lost(self, kid: str, service: str, head: ChainHead) -> None:
+        self._confirmed_chains.clear()
+        self.outbox.mark_lost(kid, service, head)
 
     def send_once(self, service: str) -> None:
         """Send the unsent events and wait for *service* to decide; raise ``LockedError`` if another process is sending."""
@@ -513,7 +574,6 @@ class PublisherClient:
                     synced.add(service)
                     continue
                 run = [item for item in run if not self._store_receipt_if_logged(progress, item)]
-                run = self._cut_at_lost_event(progress, run)
                 if not run:
                     continue
                 versions = self._sign(run)
@@ -529,18 +589,6 @@ class PublisherClient:
         for item in self.outbox.stuck:
             progress.block_service(item.service, hold_of(item.answer or {}, retry=False))
         return progress
-
-    def _cut_at_lost_event(self, progress: _SendAttemptResult, run: list[Item]) -> list[Item]:
-        """Return the part of *run* to send now. A lost event goes alone, once those before it are decided."""
-        lost = self.outbox.lost_events()
-        before = list(takewhile(lambda item: not lost.get(item.n), run))
-        if before or not run:
-            return before
-        hold = reason_to_hold(self, run[0])
-        if hold is None:
-            return run[:1]
-        progress.block_service(run[0].service, hold)
-        return []
 
     def hold_for(self, error: DoorUnreachableError | DoorBusyError) -> Hold:
         """Return what a failed request means for the unsent events."""
@@ -579,7 +627,7 @@ class PublisherClient:
         """Sign a batch of events, and replace the stored checkpoint once one of them names it."""
         self._update_seen_checkpoint()
         versions = self.outbox.sign(run, self.publisher)
-        # Events that are resent after a rollback keep their signatures, so they do not name it.
+        # An event that is sent again after an outage keeps its signature, so it does not name it.
         has_new_signature = versions != [item.signed for item in run]
         if has_new_signature and self._next_checkpoint is not None:
             self.outbox.keep_checkpoint(self._next_checkpoint)
@@ -695,10 +743,10 @@ class PublisherClient:
             return
         self._confirmed_chains.clear()
         if log_head.seq < known.seq and self._is_part_of_own_chain(log_head, kid, service):
-            self.outbox.lost(kid, service, log_head)
+            self.outbox.mark_lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
             if known.seq and self.fetch_receipt(known.hash) is None:
-                self.outbox.lost(kid, service, ChainHead())
+                self._compare_former_chain(kid, service)
             self.outbox.adopt(kid, service, log_head)
         else:
             raise ForkedError(kid, service, known, log_head)

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Any, Literal
 
 from thidua.client.holds import STAYS_QUEUED, Hold, is_signer_fault, problem_reason
+from thidua.client.lost_events import LOST_IN_RESTORE, loss_reason
 from thidua.client.outbox_state import Item, State
 from thidua.clock import parse_rfc3339
 from thidua.language import both, concat
@@ -62,6 +63,8 @@ class Rejected(_Result):
 
     If the key, origin or clock is at fault, a flush sends the event after the repair. Otherwise the event holds
     back its service's later events until it is dropped.
+
+    The code ``LOST_IN_RESTORE`` means that the log had the event and has lost it. That holds nothing back.
     """
 
     code: str
@@ -92,6 +95,8 @@ def result_of(item: Item, blocker: Item | None, hold: Hold | None) -> Result:
             return Refused(item.id, answer["code"], str(problem_reason(answer)), answer)
         case State.STUCK:
             return Rejected(item.id, str(answer.get("code")), str(problem_reason(answer)))
+        case State.LOST:
+            return Rejected(item.id, LOST_IN_RESTORE, str(loss_reason(item)))
         case State.DROPPED:
             dropped = both(
                 "Sự kiện đã bị bỏ khỏi hộp gửi; muốn gửi lại, hãy thêm again=True.",

@@ -109,7 +109,7 @@ class FakeClient(Client):
 
     def restore(self, position: int, *, declared: bool = True) -> None:
         """
-        Lose the events after *position*, as a restore from a backup does. The next flush resends this client's.
+        Lose the events after *position*, as a restore from a backup does. The next flush reports this client's as lost.
 
         Unless the restore is *declared*, the log does not record it; deliver ``LogRestored`` to do that later.
         """

@@ -5,7 +5,7 @@
  */
 
 import { Refused, Unanswered, isKeyRefused, whyPending } from "./faults.js";
-import { AWAITS_TURN, LOST, awaitsRequest, reasonToHold, requeueLostEvents, wouldHitAnotherEntry } from "./lost_events.js";
+import { canResend, lossOf, markLostEvents } from "./lost_events.js";
 import { UNKNOWN, outboxId, pendingEvents, requestJson } from "./outbox.js";
 import { hasSession, renewSession } from "./session.js";
 import { signEvent } from "./signing.js";
@@ -63,13 +63,10 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
   const service = serviceOf(event.type);
   return withKeyLock(signer.kid, async () => {
     if (hasSession()) await renewSession(origin, signer);
-    await requeueLostEvents({ door, origin });
-    let isHeld = false;
+    await markLostEvents({ door, origin });
     for (const waiting of await pendingEvents(origin)) {
       const ofThisChain = waiting.kid === signer.kid && waiting.service === service;
-      if (!ofThisChain || waiting.event.id === event.id) continue;
-      isHeld ||= awaitsRequest(waiting);
-      if (!(isHeld && waiting.wasLost)) await settle({ ...waiting, door }, signer);
+      if (ofThisChain && waiting.event.id !== event.id) await settle({ ...waiting, door }, signer);
     }
     const before = await kept("outbox", outboxId(origin, event.id));
     const same = before !== undefined && contentOf(before.event) === contentOf(event);
@@ -91,27 +88,16 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
  * }` if the outcome is unknown or the event needs a new signature. If the unlocked key is passed as `signer`, such events
  * are signed again.
  *
- * An event that a restore has lost and that could not be resent `isLost`. It is reported until `dismissLost` is called,
- * because it once counted, and nothing else says that it must be entered again.
- *
- * A lost event `isHeld` until `resendLost` is called if it closes or approves something, or, with `isPatient`, while the log would refuse it.
- * The key's later lost events for that service are held with it.
+ * An event that a restore has lost `isLost`, and `canResend` until a resending has been refused. It is reported until
+ * `dismissLost` is called, because it once counted, and nothing else says that it is missing.
  */
-export async function settlePending({ door, origin }, signer = null, { isPatient = false } = {}) {
+export async function settlePending({ door, origin }, signer = null) {
   const results = [];
   for (const kid of new Set((await pendingEvents(origin)).map((item) => item.kid))) {
     await withKeyLock(kid, async () => {
-      const heldServices = new Set();
       for (const waiting of await pendingEvents(origin)) {
         if (waiting.kid !== kid) continue;
         try {
-          const isBehind = waiting.wasLost && heldServices.has(waiting.service);
-          const reason = isBehind ? AWAITS_TURN : await reasonToHold({ ...waiting, door }, isPatient);
-          if (reason !== null) {
-            heldServices.add(waiting.service);
-            results.push({ ...eventAndLabel(waiting), problem: reason, waiting: true, isHeld: true });
-            continue;
-          }
           const { state } = await settle({ ...waiting, door }, signer?.kid === kid ? signer : null);
           if (state === "waiting") results.push({ ...eventAndLabel(waiting), problem: NEEDS_KEY, waiting: true });
         } catch (error) {
@@ -124,7 +110,9 @@ export async function settlePending({ door, origin }, signer = null, { isPatient
   }
   for (const one of await everything("outbox")) {
     if (one.origin !== origin || one.state === "waiting") continue;
-    if (!one.told && one.wasLost && one.state === "refused") {
+    if (!one.told && one.state === "lost") {
+      results.push({ ...eventAndLabel(one), problem: lossOf(one), isLost: true, canResend: canResend(one.event) });
+    } else if (!one.told && (one.wasLost || one.wasResent) && one.state === "refused") {
       results.push({ ...eventAndLabel(one), problem: one.answer, isLost: true });
     } else if (!one.told) {
       const outcome = one.state === "recorded" ? { receipt: one.answer } : { problem: one.answer };
@@ -151,7 +139,7 @@ export function watchPending(place, open, told) {
       // Request the key only if an event needs a new signature, because that resets the key's idle timer.
       const waiting = await pendingEvents(place.origin);
       const signer = waiting.some(({ token }) => token === null) ? await open() : null;
-      const results = await settlePending(place, signer, { isPatient: true });
+      const results = await settlePending(place, signer);
       if (results.length > 0) told(results);
     } finally {
       busy = false;
@@ -159,10 +147,10 @@ export function watchPending(place, open, told) {
   };
   addEventListener("online", look);
   setInterval(look, RESEND_INTERVAL_MS);
-  return requeueLostEvents(place).then(look);
+  return markLostEvents(place).then(look);
 }
 
-/** Store an event that was recorded without `signAndSend`, so that it can be resent after a restore. */
+/** Store an event that was recorded without `signAndSend`, so that its loss in a restore is noticed. */
 export function keepRecorded(origin, kid, { event, token, hash }, receipt, called = null) {
   const item = { id: outboxId(origin, event.id), origin, service: serviceOf(event.type), kid, event, called, earlier: [] };
   return storeOutcome({ ...item, token, hash, told: true }, "recorded", { ...receipt, hash });
@@ -196,7 +184,6 @@ async function told(settled) {
  */
 async function settle(given, signer) {
   let item = given;
-  if (item.wasLost && (await wouldHitAnotherEntry(item))) return storeOutcome(item, "refused", LOST);
   for (let turn = 0; turn < MAX_ATTEMPTS; turn += 1) {
     const resumed = item.token !== null;
     if (!resumed && signer === null) return item;
@@ -204,14 +191,10 @@ async function settle(given, signer) {
     const [status, document] = await submitEvent(item, resumed);
     if (status === 200 && document.outcome === "recorded") return storeOutcome(item, "recorded", { ...document, hash: item.hash });
     if (CHAIN_CONFLICT_CODES.includes(document.code)) {
-      // Signing a lost event again could replace something newer that another machine has submitted since.
-      if (item.wasLost) return storeOutcome(item, "refused", LOST);
       item = { ...item, token: null, hash: null, earlier: [...item.earlier, item.hash] };
       await keep("outbox", item);
       continue;
     }
-    // The restore may have lost the key's registration too, which the authority then resends.
-    if (item.wasLost && document.code === "KEY_UNKNOWN" && !item.origin.startsWith("sandbox/")) throw new Unanswered(UNKNOWN);
     if (status === 202) throw new Unanswered({ ...UNKNOWN, ...whyPending([document]) });
     if (document.retryable || typeof document.code !== "string") throw new Unanswered(UNKNOWN);
     const first = document.code === "DUPLICATE_ID" ? await findEarlierReceipt(item) : null;
@@ -221,8 +204,7 @@ async function settle(given, signer) {
 }
 
 async function storeOutcome(item, state, answer) {
-  const recordedToken = state === "recorded" && answer.hash === item.hash ? item.token : null;
-  const settled = { ...item, state, answer, token: null, recordedToken, at: Date.now() };
+  const settled = { ...item, state, answer, token: null, at: Date.now() };
   await keep("outbox", settled);
   return settled;
 }

@@ -143,8 +143,8 @@ def test_recorded_is_said_only_of_what_stands_in_the_log_asked(desk: Desk) -> No
 
     again = desk.run("event", "send", desk.event(), "--json")
 
-    assert again.code == 0
-    assert again.document["events"][0]["answer"]["position"] == 1
+    assert (again.code, again.document["events"][0]["state"]) == (3, "lost")
+    assert desk.run("outbox", "flush", "--resend", "e-1").code == 0
     assert desk.door.recorded("units") == ["e-1"]
     away = desk.send_in_outage(desk.event(), "--json")
     assert (away.code, away.document["events"][0]["state"]) == (7, "signed")

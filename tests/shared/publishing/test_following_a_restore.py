@@ -91,13 +91,14 @@ def test_a_restore_that_the_consumer_has_followed_does_not_count_again(is_declar
     assert surviving(fake, cursor) == position
 
 
-def test_the_fake_resends_what_its_restore_has_lost():
+def test_the_fake_resends_what_its_restore_has_lost_only_on_request():
     fake = thidua.testing.FakeClient()
     for name in ("kept", "lost"):
         fake.publish(REPORT, YEAR, event_id=name)
     fake.restore(1)
     assert [event.id for event in fake.recorded] == ["kept"]
-    fake.flush()
+    assert [result.code for result in fake.flush()] == ["LOST_IN_RESTORE"]
+    fake.flush(resend=["lost"])
     assert [(event.id, event.position) for event in fake.recorded] == [("kept", 1), ("lost", 3)]
 
 
@@ -167,4 +168,4 @@ def test_a_flush_says_whether_it_has_compared_the_outbox_with_the_log():
             assert list(sender.flush().uncompared) == ["units"]
         flushed = sender.flush()
 
-    assert (flushed.uncompared, len(flushed.recorded)) == ({}, 1)
+    assert (flushed.uncompared, len(flushed.lost)) == ({}, 1)

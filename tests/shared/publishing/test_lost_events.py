@@ -1,16 +1,19 @@
-"""After a restore, an outbox resends each lost event only when that gives the result which it had."""
+"""After a restore, an outbox names its lost events, and sends one again only when a person asks."""
+
+import sqlite3
+from contextlib import closing
 
 import pytest
 
-from tests.shared.publishing.pretend import SUBJECT, PretendDoor, client, queue
-from thidua.client.lost_events import SETTLING_TYPE
+import thidua
+from tests.shared.publishing.pretend import NOW, PretendDoor, client, payload_of, queue
+from thidua.client.door_client import DoorClient, Reply, refusal_error
+from thidua.client.lost_events import NotLostError, loss_reason
+from thidua.client.outbox import State
 from thidua.client.packages import make_package
-from thidua.refusals import Code
-from thidua_server.browser import script
+from thidua.refusals import Code, problem
 
 pytestmark = pytest.mark.slow
-
-CLOSING = "thidua.units.scoring-closed.v1"
 
 
 @pytest.fixture
@@ -22,122 +25,170 @@ def lose(folder, door, *event_ids):
     """Publish the events and lose them. Return the outbox's next process."""
     sender = client(folder, door)
     for event_id in event_ids:
-        if event_id == "closing":
-            sender.queue(CLOSING, SUBJECT, {}, event_id=event_id, check=False)
-        else:
-            queue(sender, "units", event_id)
+        queue(sender, "units", event_id)
     sender.flush()
     door.forget(0)
     return client(folder, door)
 
 
-def test_a_lost_event_waits_until_the_log_would_accept_it(tmp_path, door):
-    sender = lose(tmp_path, door, "a", "b", "c")
-    door.wrong = {"b"}
-    assert sender.flush().held == {"units": "AWAITS_LOST_EVENTS"}
-    assert door.recorded("units") == ["a"]
-
-    door.wrong = set()
-    assert [item.id for item in client(tmp_path, door).flush().recorded] == ["b", "c"]
+def lost_ids(flushed):
+    return [item.id for item in flushed.lost]
 
 
-def test_a_new_event_does_not_get_a_lost_one_refused(tmp_path, door):
+def test_every_flush_reports_a_lost_event_and_none_sends_it(tmp_path, door):
+    lose(tmp_path, door, "a", "b")
+    for _ in range(2):
+        assert lost_ids(client(tmp_path, door).flush()) == ["a", "b"]
+    assert door.log == []
+
+
+def test_a_new_event_does_not_wait_behind_a_lost_one(tmp_path, door):
     sender = lose(tmp_path, door, "a")
     queue(sender, "units", "new")
-    door.wrong = {"a"}
-    assert sender.flush().settled == ()
-
-    door.wrong = set()
-    assert [item.id for item in sender.flush().recorded] == ["a", "new"]
+    assert lost_ids(sender.flush()) == ["a"]
+    assert door.recorded("units") == ["new"]
 
 
-@pytest.mark.parametrize("code", [Code.NEWER_IN_FORCE, Code.POSITION_LOST, Code.DUPLICATE_ID])
-def test_a_refusal_that_waiting_cannot_lift_holds_nothing_back(tmp_path, door, code):
+def test_repeating_the_call_does_not_resend(tmp_path, door):
+    sender = lose(tmp_path, door, "a")
+    for _ in range(2):
+        queue(sender, "units", "a")
+        assert lost_ids(sender.flush()) == ["a"]
+    assert door.log == []
+
+
+def test_a_resent_event_is_signed_anew_with_its_first_time_and_id(tmp_path, door):
     sender = lose(tmp_path, door, "a", "b")
-    door.wrong = {"a"}
-    door.refusal = code
-    door.original_receipt = door.receipt
-    assert sender.flush().unsent == ()
+    first = sender.outbox.item(2).signed
+    sender.now = lambda: NOW.replace(month=9)
+
+    flushed = sender.flush(resend=["b"])
+
+    [resent] = flushed.recorded
+    before, after = payload_of(first.jws), payload_of(resent.signed.jws)
+    assert (after["id"], after["time"], after["seq"]) == ("b", before["time"], 1)
+    assert lost_ids(flushed) == ["a"]
+    assert first.jws in sender.outbox.evidence()
 
 
-def test_a_lost_refusal_holds_nothing_back(tmp_path, door):
-    door.wrong = {"a"}
-    assert [item.id for item in lose(tmp_path, door, "a", "b").flush().recorded] == ["b"]
-
-
-def test_a_lost_closing_is_resent_only_on_request(tmp_path, door):
-    sender = lose(tmp_path, door, "a", "closing", "c")
-    queue(sender, "units", "new")
-    assert sender.flush().held == {"units": "RESEND_ON_REQUEST"}
-    assert door.recorded("units") == ["a"]
-
-    sender.requested = "closing"
-    sender.flush()
-    assert door.recorded("units") == ["a", "closing", "c", "new"]
-
-
-def test_a_package_leaves_out_a_held_event_and_those_behind_it(tmp_path, door):
-    sender = lose(tmp_path, door, "closing")
-    sender.flush()
-    queue(sender, "units", "behind")
-    queue(sender, "pledges", "free")
-
-    manifest = make_package(tmp_path / "a.zip", sender.outbox, sender.publisher, now=sender.now())
-
-    assert [event.id for event in manifest.events] == ["free"]
-
-
-@pytest.mark.parametrize("name", ["ranking-approved", "scores-accepted"])
-def test_a_lost_approval_is_not_resent_onto_other_figures(tmp_path, door, name):
-    sender = client(tmp_path, door)
-    sender.publish(f"thidua.ballots.{name}.v1", SUBJECT, {"ranking": 1}, check=False)
-    door.forget(0)
-    assert sender.flush().held == {"ballots": "RESEND_ON_REQUEST"}
-
-
-def test_a_request_neither_gets_a_closing_refused_nor_outlasts_its_flush(tmp_path, door):
-    sender = lose(tmp_path, door, "closing")
-    door.wrong = {"closing"}
-    sender.requested = "closing"
-    assert sender.flush().held == {"units": "AWAITS_LOST_EVENTS"}
-
-    door.wrong = set()
-    assert client(tmp_path, door).flush().held == {"units": "RESEND_ON_REQUEST"}
-
-
-def test_a_repeated_call_does_not_get_around_the_wait(tmp_path, door):
+def test_an_event_that_was_given_up_is_reported_no_more(tmp_path, door):
     sender = lose(tmp_path, door, "a")
+    assert sender.flush(give_up=["a"]).lost == ()
+    assert (sender.outbox.item(1).state, door.log) == (State.DROPPED, [])
+
+
+def test_a_mistyped_id_changes_nothing(tmp_path, door):
+    sender = lose(tmp_path, door, "a", "b")
+    with pytest.raises(NotLostError, match="c"):
+        sender.flush(give_up=["a"], resend=["b", "c"])
+    assert lost_ids(sender.flush()) == ["a", "b"]
+
+
+def test_a_lost_refusal_never_becomes_a_fact(tmp_path, door):
     door.wrong = {"a"}
+    sender = lose(tmp_path, door, "a")
+    door.wrong = set()
     queue(sender, "units", "a")
-    assert sender.flush().held == {"units": "AWAITS_LOST_EVENTS"}
+    queue(sender, "units", "b")
+
+    assert sender.flush().lost == ()
+    assert sender.outbox.item(1).state is State.REFUSED
+    assert door.recorded("units") == ["b"]
 
 
-def test_an_outbox_that_took_over_a_used_key_resends_its_first_event_too(tmp_path, door):
+def test_the_events_of_a_former_key_are_compared_too(tmp_path, door):
+    sender = client(tmp_path, door)
+    for event_id in "abc":
+        queue(sender, "units", event_id)
+    sender.flush()
+    door.forget(1)
+
+    successor = client(tmp_path, door, kid="SOA/2")
+    assert lost_ids(successor.flush()) == ["b", "c"]
+    [resent] = successor.flush(resend=["b"]).recorded
+    assert resent.signed.kid == "SOA/2"
+
+
+def test_an_event_that_a_later_recovery_put_back_is_no_longer_lost(tmp_path, door):
+    sender = lose(tmp_path, door, "a")
+    [lost] = sender.flush().lost
+    door.send_all([lost.signed.jws])
+    queue(sender, "units", "b")
+
+    assert sender.flush().lost == ()
+    assert door.recorded("units") == ["a", "b"]
+
+
+def test_an_outbox_that_took_over_a_used_key_misses_its_first_event_too(tmp_path, door):
     for event_id in ("old", "new"):
         sender = client(tmp_path / event_id, door)
         queue(sender, "units", event_id)
         sender.flush()
     door.forget(1)
-    assert [item.id for item in sender.flush().recorded] == ["new"]
+    assert lost_ids(sender.flush()) == ["new"]
 
 
-def test_the_command_says_why_an_event_waits_and_gives_it_up_on_request(desk):
-    assert desk.run("event", "send", desk.event(id="a")).code == 0
+def test_a_package_leaves_out_only_the_lost_event(tmp_path, door):
+    sender = lose(tmp_path, door, "a")
+    sender.flush()
+    queue(sender, "units", "behind")
+
+    manifest = make_package(tmp_path / "a.zip", sender.outbox, sender.publisher, now=sender.now())
+
+    assert [event.id for event in manifest.events] == ["behind"]
+
+
+def test_what_release_0_14_held_back_is_not_sent_after_an_upgrade(tmp_path, door):
+    lose(tmp_path, door, "a", "refused")
+    with closing(sqlite3.connect(tmp_path / "outbox.sqlite3")) as connection:
+        connection.executescript("""
+            UPDATE events SET state = 'signed', answer = NULL;
+            INSERT INTO lost_events VALUES (1, TRUE), (2, FALSE);
+            DELETE FROM heads;
+        """)
+
+    sender = client(tmp_path, door)
+    assert (lost_ids(sender.flush()), door.log) == (["a"], [])
+    sender.outbox.resend(sender.outbox.item(1))
+    assert [item.id for item in client(tmp_path, door).flush().recorded] == ["a"]
+
+
+def test_the_message_gives_the_local_day_of_the_first_arrival(tmp_path, door):
+    sender = lose(tmp_path, door, "a")
+    [lost] = sender.flush().lost
+    lost.answer["rx"] = "2026-10-30T18:00:00.000Z"
+    assert "(stated: 2026-10-31)" in loss_reason(lost)
+
+
+def test_the_command_fails_until_each_lost_event_is_resent_or_given_up(desk):
+    assert desk.run("event", "send", desk.events("a", "b")).code == 0
     desk.door.forget(0)
-    desk.door.wrong = {"a"}
-    held = desk.run("outbox", "flush", "--resend", "a")
-    assert held.code == 7
-    assert "would not accept it yet (DEADLINE_PASSED" in held.err
-    assert desk.run("outbox", "flush", "--give-up", "a").code == 3
+
+    told = desk.run("outbox", "flush")
+    assert told.code == 3
+    assert "thidua outbox flush --resend a" in told.err
+    assert desk.run("outbox", "list", "--json").document["lost"] == 2
+    assert desk.run("outbox", "flush", "--resend", "x").code == 5
+    assert desk.run("outbox", "flush", "--resend", "a").code == 8
+    assert desk.run("outbox", "flush", "--give-up", "b").code == 0
+    assert desk.door.recorded("units") == ["a"]
 
 
-def test_the_command_names_the_request_that_resends_a_closing(desk):
-    closing = desk.event(id="b", type=CLOSING, data={})
-    assert desk.run("event", "send", closing).code == 0
+def test_a_program_gets_a_false_result_for_a_lost_event(desk):
+    assert desk.run("event", "send", desk.event()).code == 0
     desk.door.forget(0)
-    assert "thidua outbox flush --resend b" in desk.run("outbox", "flush").err
-    assert desk.run("outbox", "flush", "--resend", "b").code == 0
+    [result] = thidua.connect().flush()
+    assert (bool(result), result.code) == (False, "LOST_IN_RESTORE")
 
 
-def test_the_desk_holds_the_same_closings():
-    assert f"/{SETTLING_TYPE.pattern}/" in script("lost_events.js").decode()
+def test_a_flush_with_a_revoked_key_says_what_to_do(desk, monkeypatch):
+    def refuse(*_):
+        raise refusal_error(desk.door.url, Reply(401, problem(Code.KEY_EXPIRED)))
+
+    assert desk.run("event", "send", desk.event()).code == 0
+    monkeypatch.setattr(DoorClient, "head", refuse)
+
+    told = desk.run("outbox", "flush")
+
+    assert told.code == 3
+    assert "new invitation" in told.err

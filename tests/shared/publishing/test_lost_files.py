@@ -20,17 +20,17 @@ def restored(desk):
 
 
 def test_a_flush_fails_and_names_the_lost_file_of_a_resent_event(restored):
-    told = restored.run("outbox", "flush", "--json")
+    told = restored.run("outbox", "flush", "--resend", "e-1", "--json")
     assert (told.code, told.document["events"][0]["missing_files"]) == (8, [LOST])
     assert "evidence put" in told.err
 
 
 @pytest.mark.usefixtures("restored")
 def test_a_program_gets_the_lost_file_with_the_result():
-    [result] = thidua.connect().flush()
+    [result] = thidua.connect().flush(resend=["e-1"])
     assert result.missing_files == (LOST,)
 
 
 def test_a_resent_event_whose_files_are_stored_is_complete(restored):
     restored.door.files.add(LOST)
-    assert restored.run("outbox", "flush").code == 0
+    assert restored.run("outbox", "flush", "--resend", "e-1").code == 0

@@ -245,37 +245,6 @@ def test_events_found_in_the_log_are_settled_in_their_order_and_signed_once(tmp_
     assert {item.state for item in sender.outbox.items} == {State.RECORDED}
 
 
-def test_what_a_lost_log_no_longer_holds_is_sent_again_as_it_was(tmp_path: Path) -> None:
-    door = PretendDoor()
-    sender = client(tmp_path, door)
-    for event_id in "abcd":
-        queue(sender, "units", event_id)
-    sender.flush()
-    before = list(door.log)
-    door.forget(1)
-
-    queue(sender, "units", "e")
-    sender.flush()  # learns of the loss, or at the latest by the answer
-    sender.flush()
-
-    assert door.log[:4] == before
-    assert door.recorded("units") == list("abcde")
-
-
-def test_a_flush_resends_what_a_restore_lost_although_nothing_is_queued(tmp_path: Path) -> None:
-    door = PretendDoor()
-    sender = client(tmp_path, door)
-    for service, event_id in (("units", "a"), ("ballots", "b"), ("units", "c")):
-        queue(sender, service, event_id)
-    sender.flush()
-    before = list(door.log)
-    door.forget(1)
-
-    assert [item.id for item in sender.flush().recorded] == ["b", "c"]
-    assert door.log == before
-    assert sender.flush().settled == ()
-
-
 def test_a_key_that_was_used_before_goes_on_where_the_log_has_it(tmp_path: Path) -> None:
     door = PretendDoor()
     elsewhere = client(tmp_path / "old", door)
@@ -287,7 +256,7 @@ def test_a_key_that_was_used_before_goes_on_where_the_log_has_it(tmp_path: Path)
     assert door.recorded("units") == ["old", "new"]
 
 
-def test_what_another_log_recorded_is_sent_to_the_log_asked(tmp_path: Path) -> None:
+def test_what_another_log_recorded_is_lost_in_the_log_asked(tmp_path: Path) -> None:
     before = client(tmp_path, PretendDoor())
     queue(before, "units", "a")
     queue(before, "units", "b")
@@ -299,8 +268,8 @@ def test_what_another_log_recorded_is_sent_to_the_log_asked(tmp_path: Path) -> N
 
     assert sender.outbox.item(number).state is State.SIGNED
     sender.flush()
-    assert sender.outbox.item(number).state is State.RECORDED
-    assert anew.recorded("units") == ["a", "b"]
+    assert sender.outbox.item(number).state is State.LOST
+    assert anew.recorded("units") == []
 
 
 def test_a_log_begun_anew_with_another_key_of_the_same_name_gets_other_signatures(
@@ -313,7 +282,7 @@ def test_a_log_begun_anew_with_another_key_of_the_same_name_gets_other_signature
     sender.publisher.key = SigningKey.generate(Algorithm.EDDSA)
 
     number = queue(sender, "units", "a")
-    sender.flush()
+    sender.flush(resend=["a"])
 
     signed = sender.outbox.item(number).signed
     assert signed is not None
@@ -336,7 +305,8 @@ def test_a_log_begun_anew_in_which_the_key_has_spoken_is_gone_on_with_when_told(
     with pytest.raises(ForkedError):
         sender.flush()
 
-    sender.flush(adopt=True)
+    assert [item.id for item in sender.flush(adopt=True).lost] == ["a", "b", "c"]
+    sender.flush(resend=["a", "b", "c"])
 
     assert anew.recorded("units") == ["x", "a", "b", "c"]
 
@@ -405,8 +375,8 @@ def test_a_receipt_of_a_log_that_lost_the_event_is_not_believed_again(tmp_path: 
     queue(client(tmp_path / "elsewhere", door, kid="SOA/2"), "units", "x")
     client(tmp_path / "elsewhere", door, kid="SOA/2").flush()
 
-    again.flush()
-    again.flush()
+    assert [item.id for item in again.flush().lost] == ["b", "c"]
+    again.flush(resend=["b", "c"])
 
     assert door.recorded("units") == ["a", "x", "b", "c"]
     assert (again.outbox.item(3).answer or {})["position"] == 4
@@ -539,7 +509,7 @@ def test_a_file_that_something_else_wrote_is_named_and_stays_as_it_is(tmp_path: 
 def test_an_outbox_of_a_later_version_stops_this_one(tmp_path: Path) -> None:
     queue(client(tmp_path, PretendDoor()), "units", "a")
     with closing(sqlite3.connect(tmp_path / STORE)) as tables:
-        tables.execute("PRAGMA user_version = 3")
+        tables.execute("PRAGMA user_version = 4")
     with pytest.raises(NewerOutboxError):
         Outbox(tmp_path)
 

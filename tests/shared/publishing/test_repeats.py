@@ -181,7 +181,9 @@ class Unit:
 
     def publish(self, summary):
         self.programs = self.latest = summary
-        return self.client.publish(report(summary), CYCLE)
+        result = self.client.publish(report(summary), CYCLE)
+        self.programs_id = result.event_id
+        return result
 
     def repeat(self):
         assert self.client.publish(report(self.programs), CYCLE).is_repeat
@@ -196,6 +198,13 @@ class Unit:
         while self.lost:
             self.receipts[self.site.from_clerk(*self.lost[0])] = self.lost[0]
             del self.lost[0]
+
+    def flush(self):
+        """Flush, and resend the program's latest report if it is lost. Its earlier ones are given up."""
+        lost = [one.event_id for one in self.client.flush() if one.state == "rejected"]
+        latest = {self.programs_id}.intersection(lost)
+        if lost and not self.site.is_down:
+            self.client.flush(resend=latest, give_up=set(lost) - latest)
 
     def restore(self, position):
         self.site.lose_after(position)
@@ -225,11 +234,11 @@ def test_the_report_that_was_queued_last_is_in_force_whatever_happens_between(cl
                 case "resend":
                     unit.resend()
                 case "flush":
-                    client.flush()
+                    unit.flush()
                 case "restore":
                     unit.restore(random.randint(0, site._position))
         site.is_down = False
-        for deliver in random.sample([client.flush, unit.resend], 2):
+        for deliver in random.sample([unit.flush, unit.resend], 2):
             deliver()
         settled = site.in_force
         assert settled[0] == unit.latest

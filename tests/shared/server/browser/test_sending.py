@@ -18,8 +18,6 @@ from tests.shared.server.browser.sending import (
     script,
 )
 from tests.support.clock import real_now
-from thidua.client.door_client import Publisher
-from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
 from thidua.signing import parse_jws
 
@@ -136,79 +134,79 @@ def test_a_page_that_stays_open_sends_again_by_itself_once_the_line_is_back(
     assert ids(door) == ["e-1"]
 
 
-def test_what_a_restore_lost_is_resent_unchanged_unless_the_key_was_used_since(
-    page: Page, door: Door
-) -> None:
-    for name in "abc":
-        sign(page, event(name))
-    sent = list(door.bodies)
+def resend(page, event_id):
+    body = "await lostEvents.resendLost(origin, id, kid);"
+    script(page, body, origin=ORIGIN, id=event_id, kid=KID)
+    return settle(page)
+
+
+def test_a_lost_event_is_reported_until_it_is_given_up_and_never_sent_by_itself(page, door):
+    lose(page, door, event("a"), event("b"))
+    for _ in range(2):
+        assert sorted(look(page)) == [["a", "LOST_IN_RESTORE"], ["b", "LOST_IN_RESTORE"]]
+    assert "receipt" in sign(page, event("new"))
+    assert ids(door) == ["new"]
+
+    script(page, 'await lostEvents.dismissLost(origin, "a");', origin=ORIGIN)
+    assert look(page) == [["b", "LOST_IN_RESTORE"]]
+
+
+def test_a_resent_event_is_signed_anew_with_its_first_time_and_id(page, door):
+    sign(page, event("a"))
+    [first] = door.chains.events
+    lose(page, door)
+    sign(page, event("new"))
+
+    [told] = resend(page, "a")
+
+    assert told["receipt"]["position"] == 2
+    assert (door.chains.events[1].id, door.chains.events[1].time) == ("a", first.time)
     assert look(page) == []
 
-    door.chains = Chains(door.chains.keys)
-    door.chains.take(sent[0])
-    assert look(page) == [["b", "recorded"], ["c", "recorded"]]
-    assert door.bodies == sent + sent[1:]
 
-    door.chains = Chains(door.chains.keys)
-    for token in sent[:2]:
-        door.chains.take(token)
-    publisher = Publisher(ORIGIN, "/units/LCA", KID, door.chains.keys[KID])
-    publisher.heads["units"] = ChainHead(2, parse_jws(sent[1]).hash)
-    newer = event("d")
-    door.chains.take(publisher.sign(newer["type"], "BVHTTDL", newer["data"], event_id="d").encode())
-    assert look(page) == [["c", "LOST_IN_RESTORE"]]
-    assert ids(door) == ["a", "b", "d"]
-
-    assert look(page) == [["c", "LOST_IN_RESTORE"]]
-    script(page, 'await lostEvents.dismissLost(origin, "c");', origin=ORIGIN)
-    assert look(page) == []
-
-
-CLOSING = {"type": "thidua.units.scoring-closed.v1", "subject": "BVHTTDL/BGPB/2020", "data": {}}
-WITHHOLDING = {
-    "type": "thidua.units.text-withheld.v1",
-    "data": {"position": 7, "reason": "Có số điện thoại"},
-}
-
-
-def test_a_lost_closing_and_what_follows_it_are_resent_only_on_request(page, door):
-    lose(page, door, event("a"), event("b") | CLOSING, event("c"))
-    assert look(page) == [["b", "RESEND_ON_REQUEST"], ["c", "AWAITS_TURN"], ["a", "recorded"]]
-    assert ids(door) == ["a"]
-
-    script(page, 'await lostEvents.resendLost(origin, "b");', origin=ORIGIN)
-    look(page)
-    assert ids(door) == ["a", "b", "c"]
-
-
-def test_signing_something_else_does_not_resend_a_lost_closing(page, door):
-    lose(page, door, event("a") | CLOSING)
-    sign(page, event("b"))
-    assert ids(door) == ["b"]
-
-
-def test_a_lost_event_waits_until_the_log_would_accept_it(page, door):
+def test_a_refused_resending_stays_on_the_desk(page, door):
     lose(page, door, event("a"))
-    accepting, door.dry_run = door.dry_run, (422, {"outcome": "refused", "code": "STATE_FORBIDS"})
-    assert (look(page), ids(door)) == ([["a", "STATE_FORBIDS"]], [])
+    look(page)
+    door.chains.refuse = lambda *_: problem(Code.DEADLINE_PASSED)
+    resend(page, "a")
+    assert look(page) == [["a", "DEADLINE_PASSED"]]
 
-    door.dry_run = accepting
-    assert (look(page), ids(door)) == ([["a", "recorded"]], ["a"])
+
+def test_an_event_that_a_later_recovery_put_back_is_no_longer_lost(page, door):
+    lose(page, door, event("a"))
+    assert look(page) == [["a", "LOST_IN_RESTORE"]]
+    door.chains.take(door.bodies[0])
+    assert look(page) == []
 
 
-@pytest.mark.parametrize(
-    ("entry", "outcome"),
-    [
-        ((200, {"rx": "2001-01-01T00:00:00.000Z"}), "recorded"),
-        ((200, {"rx": "2999-01-01T00:00:00.000Z"}), "LOST_IN_RESTORE"),
-        ((404, {}), "LOST_IN_RESTORE"),
-    ],
-)
-def test_a_lost_withholding_is_resent_only_if_its_entry_was_kept(page, door, entry, outcome):
-    lose(page, door, event("a") | WITHHOLDING)
-    door.turn = lambda path, _: entry if path == "/v1/entries/7" else None
-    assert look(page) == [["a", outcome]]
-    assert ids(door) == (["a"] if outcome == "recorded" else [])
+def test_a_loss_in_one_service_is_found_although_a_later_event_of_another_came_back(page, door):
+    vote = {"type": "thidua.ballots.vote-cast.v1", "subject": "BVHTTDL/BGPB/2020"}
+    vote["data"] = {"ballot": "b", "marks": {"LCA": "yes"}}
+    lose(page, door, event("a"), event("b") | vote)
+    back = f"/v1/receipts/{parse_jws(door.bodies[1]).hash}"
+    door.turn = lambda path, _: (200, {"position": 1}) if path == back else None
+    assert look(page) == [["a", "LOST_IN_RESTORE"]]
+
+
+def test_a_lost_event_that_release_0_14_left_pending_is_not_sent_either(page, door):
+    lose(page, door, event("a"))
+    as_before = """
+    const [item] = await store.everything("outbox");
+    await store.keep("outbox", { ...item, state: "waiting", token, wasLost: true, told: false });
+    """
+    script(page, as_before, token=door.bodies[0].decode())
+    assert (look(page), ids(door)) == ([["a", "LOST_IN_RESTORE"]], [])
+
+
+def test_a_lost_withholding_must_be_entered_again_because_positions_have_changed(page, door):
+    withholding = {
+        "type": "thidua.units.text-withheld.v1",
+        "data": {"position": 7, "reason": "Có số điện thoại"},
+    }
+    lose(page, door, event("a") | withholding, event("b"))
+    look(page)
+    offers = {one["event"]["id"]: one["canResend"] for one in settle(page)}
+    assert offers == {"a": False, "b": True}
 
 
 def test_a_machine_whose_clock_is_wrong_signs_with_the_doors_time(page: Page, door: Door) -> None:

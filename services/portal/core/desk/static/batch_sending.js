@@ -7,7 +7,7 @@
 import { keepLatestCheckpoint, seenCheckpoint } from "./checkpoint.js";
 import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered, isKeyRefused, whyPending } from "./faults.js";
-import { requeueLostEvents } from "./lost_events.js";
+import { markLostEvents } from "./lost_events.js";
 import { keepReceipts, keepRecorded, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
 import { storeFile } from "./uploading.js";
@@ -114,7 +114,7 @@ export class BatchSender {
    */
   async send(signer, progress) {
     this.progress = progress;
-    await requeueLostEvents({ door: "", origin: this.origin });
+    await markLostEvents({ door: "", origin: this.origin });
     await settlePending({ door: "", origin: this.origin }, signer);
     // Single events use the same lock, so that two tabs do not fork the key's chain.
     await navigator.locks.request(`thidua/${signer.kid}`, async () => {

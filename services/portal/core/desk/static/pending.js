@@ -3,20 +3,20 @@
 import { dropSigned } from "./drafts.js";
 import { entryLink } from "./entries.js";
 import { maySign, openStoredKey } from "./keys.js";
-import { AWAITS_TURN, dismissLost, resendLost } from "./lost_events.js";
+import { dismissLost, resendLost } from "./lost_events.js";
 import { linkRefusal, momentOf, sentences } from "./problems.js";
 import { watchPending } from "./sending.js";
 
 const shown = document.getElementById("pending");
-const { origin, root, signed, entry, outdated, lost, dismiss, held, resend } = shown.dataset;
+const { origin, root, signed, entry, outdated, lost, dismiss, held, resend, signIn } = shown.dataset;
 
 /** Describe an event's outcome, with a link to its entry once it is recorded. */
-function told({ event, called, receipt, problem, waiting, isLost, isHeld }) {
+function told({ event, called, receipt, problem, waiting, isLost }) {
   const className = receipt ? "result" : waiting ? "next" : "wrong";
   const line = Object.assign(document.createElement("p"), { className });
   const word = event.type.split(".")[2];
   // The events of one batch share its title.
-  const name = called && (isLost || isHeld) ? `${called} (${word})` : (called ?? word);
+  const name = called && isLost ? `${called} (${word})` : (called ?? word);
   const what = `${name}, ${signed} ${momentOf(event.time)}: `;
   line.append(what, receipt ? entryLink(entry, receipt.position) : sentences({ problem }));
   linkRefusal(line, { problem });
@@ -39,10 +39,10 @@ export function tellPending(isToldHere = () => false) {
   const lines = new Map();
   const show = () => shown.replaceChildren(...lines.values());
   const drawn = new Set();
-  const isNews = ({ event, problem, isLost, isHeld }) => {
-    if (!isLost && !isHeld) return true;
+  const isNews = ({ event, problem, isLost }) => {
+    if (!isLost) return true;
     // Only the desk lists the lost events. Each is drawn once, so that a screen reader does not repeat it.
-    const state = `${event.id} ${isLost} ${problem.code}`;
+    const state = `${event.id} ${problem.code}`;
     const isNew = Boolean(lost) && !drawn.has(state);
     drawn.add(state);
     return isNew;
@@ -52,8 +52,13 @@ export function tellPending(isToldHere = () => false) {
     lines.delete(id);
     show();
   };
-  const resendNow = async ({ id }) => {
-    await resendLost(origin, id);
+  const resendNow = async ({ id }, button) => {
+    const signer = await openStoredKey(root);
+    if (signer === null) {
+      button.textContent = signIn;
+      return;
+    }
+    await resendLost(origin, id, signer.kid);
     location.reload();
   };
   return watchPending({ door: "", origin }, () => openStoredKey(root), (all) => {
@@ -63,10 +68,10 @@ export function tellPending(isToldHere = () => false) {
       if (one.receipt) dropSigned(one.event.id);
       if (isToldHere(one)) continue;
       const line = told(one);
-      const lead = one.isLost ? lost : one.isHeld && held;
+      const lead = one.canResend ? held : one.isLost && lost;
       if (lead) line.prepend(Object.assign(document.createElement("strong"), { textContent: lead }), " ");
+      if (one.canResend) offer(line, resend, ({ target }) => resendNow(one.event, target));
       if (one.isLost) offer(line, dismiss, () => dismissNow(one.event));
-      if (one.isHeld && one.problem !== AWAITS_TURN) offer(line, resend, () => resendNow(one.event));
       lines.set(one.event.id, line);
     }
     // The desk's tasks were listed before these events were recorded.
