@@ -6,7 +6,11 @@ from functools import cached_property
 from typing import NamedTuple, TypeAlias
 
 from services.ballots.domain import JUDGE, Cycle
-from services.ballots.domain.awards.conferring import current_reward_amount
+from services.ballots.domain.awards.conferring import (
+    current_reward_amount,
+    is_conferred_by_authority,
+    rejection_of,
+)
 from services.ballots.domain.commendations import available_titles
 from services.ballots.domain.conference.meeting import (
     Conference,
@@ -56,7 +60,7 @@ from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, TEXT, free_name, hypothetical_event
 from thidua.deciding.officers import officers_on
 from thidua.deciding.steps import step_key
-from thidua_server.rules.awards import Rejection, recorded_rejection
+from thidua_server.rules.awards import Rejection
 from thidua_server.rules.meetings import MeetingKind, is_by_election, is_put_to_meeting
 from thidua_server.rules.opaque_state import OpaqueState, unwrap
 from thidua_server.rules.seats import Seat
@@ -337,11 +341,11 @@ class YearEndState:
 
     def rejection(self, unit: str, title: str) -> Rejection | None:
         """Return the step that rejected an award of *title* to *unit*, if one did."""
-        decisions = self._cycle.decisions
-        dossier = decisions.dossiers.get(unit)
-        appraisal = dossier.result if dossier else None
-        vote = decisions.council.get((unit, title))
-        return recorded_rejection(self._context.regulation, title, appraisal, vote)
+        return rejection_of(self._context, unit, title)
+
+    def is_conferred_by_authority(self, title: str) -> bool:
+        """Return whether the authority confers *title* itself, as opposed to a superior or the cluster."""
+        return is_conferred_by_authority(self._context, title)
 
     def dossier_receipt(self, unit: str) -> date | None:
         """Return the day on which the authority received the unit's dossier, if it has."""

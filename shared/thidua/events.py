@@ -126,8 +126,8 @@ from thidua.contracts.topics.registry import AwardImportedV2 as AwardImported
 from thidua.contracts.topics.registry import UnitRegisteredV2 as UnitRegistered
 from thidua.contracts.topics.registry import UnitRenamedV2 as UnitRenamed
 from thidua.contracts.topics.reports import PeriodReportedV2 as PeriodReported
+from thidua.contracts.topics.reports import ReportDateKept, ReportWithdrawn
 from thidua.contracts.topics.reports import ReportSubmittedV3 as ReportSubmitted
-from thidua.contracts.topics.reports import ReportWithdrawn
 from thidua.contracts.topics.rulebook import (
     BaseSalarySet,
     DeadlineExtended,
@@ -348,6 +348,7 @@ __all__ = [
     "RecordingOfficeNamed",
     "RegistryEventWithdrawn",
     "RegulationIssued",
+    "ReportDateKept",
     "ReportSubmitted",
     "ReportWithdrawn",
     "ResultNotified",

@@ -1,4 +1,4 @@
-"""From judge version 12, an event that waited does not replace a value that another key signed after it."""
+"""An event replaces no value that was signed after it, and no other than the one that it names."""
 
 from datetime import date, timedelta
 from decimal import Decimal
@@ -96,6 +96,99 @@ def test_a_clock_that_is_ahead_blocks_nobody(change):
 
 def test_a_key_whose_clock_was_set_back_replaces_its_own_value(change):
     assert change(EARLIER, kid="LCA/clerk") is None
+
+
+@pytest.mark.parametrize(("seconds", "is_refused"), [(0, False), (300, False), (301, True)])
+def test_version_13_lets_a_keys_clock_step_back_only_a_little(change, seconds, is_refused):
+    signed = local(CLERK) - timedelta(seconds=seconds)
+
+    refusal = change(signed, kid="LCA/clerk", version=13)
+
+    assert (refusal and refusal.code) == (Code.NEWER_IN_FORCE if is_refused else None)
+
+
+@pytest.mark.parametrize(("signed", "is_refused"), [("08:58", True), ("09:00", False)])
+def test_an_event_from_before_a_restore_does_not_replace_its_keys_newer_one(signed, is_refused):
+    story = units.registered()
+    restored = u.LogRestored(position=3, reason="Khôi phục từ bản sao lưu")
+    story.given("2020-10-21 08:59", year.MINISTRY, restored)
+    assert deliver(story, REPORT, "2020-10-21 09:01", at="2020-10-21 09:01") is None
+
+    assert bool(deliver(story, REPORT, f"2020-10-21 {signed}")) == is_refused
+
+
+SALARY = u.BaseSalarySet(amount=1_600_000, valid_from=date(2020, 7, 1), basis="NĐ 1")
+RAISED = SALARY.model_copy(update={"amount": 1_700_000})
+REGULATION = upcast(year.regulation()).model_copy(update={"basis": "HD 2"})
+REGISTRY_CHANGES = {
+    "regulation": (REGULATION, REGULATION.model_copy(update={"basis": "HD 3"}), None),
+    "correction": (SALARY, RAISED, "Sửa số liệu"),
+    "withdrawal": (
+        SALARY,
+        u.RegistryEventWithdrawn(event=SALARY.word(), item=identifying_fields(SALARY), reason="Gửi nhầm"),
+        None,
+    ),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", REGISTRY_CHANGES)
+@pytest.mark.parametrize(
+    ("version", "signed", "is_refused"),
+    [(12, EARLIER, False), (13, EARLIER, True), (13, LATER, False)],
+)
+def test_a_late_delivery_replaces_nothing_newer_in_the_registry(name, version, signed, is_refused):
+    data, sent, correction = REGISTRY_CHANGES[name]
+    story = units.under(version, units.registered())
+    assert deliver(story, data, CLERK, CLERK, "BVHTTDL/clerk", year.MINISTRY) is None
+
+    refusal = deliver(
+        story, sent, signed, DELIVERY, "BVHTTDL/program", year.MINISTRY, correction=correction
+    )
+
+    assert (refusal and refusal.code) == (Code.NEWER_IN_FORCE if is_refused else None)
+
+
+@pytest.mark.parametrize("name", REGISTRY_CHANGES)
+def test_a_change_in_the_registry_replaces_only_the_entry_that_it_names(name):
+    data, sent, correction = REGISTRY_CHANGES[name]
+    story = units.registered()
+    read = story.given(EARLIER, year.MINISTRY, data)
+    colleagues = story.given(CLERK, year.MINISTRY, data, correction="Sửa căn cứ")
+
+    def change(seen):
+        named = {"correction": correction, "replaces": seen.hash}
+        return deliver(story, sent, LATER, source=year.MINISTRY, **named)
+
+    assert change(read).code is Code.ENTRY_REPLACED
+    assert change(colleagues) is None
+
+
+@pytest.mark.parametrize("correction", [None, "Sửa số liệu"])
+def test_a_years_event_replaces_only_the_entry_that_it_names(kind, correction):
+    start, data, _ = kind
+    story = start()
+    read = story.given(EARLIER, LCA, data)
+    colleagues = story.given(CLERK, LCA, data, correction="Sửa số liệu")
+
+    refusal = deliver(story, data, LATER, correction=correction, replaces=read.hash)
+
+    assert refusal.code is Code.ENTRY_REPLACED
+    assert deliver(story, data, LATER, correction=correction, replaces=colleagues.hash) is None
+
+
+def test_an_entry_that_was_withdrawn_cannot_be_replaced(kind):
+    start, data, withdrawn = kind
+    story = start()
+    read = story.given(EARLIER, LCA, data)
+    story.given(CLERK, LCA, withdrawn)
+
+    assert deliver(story, data, LATER, replaces=read.hash).code is Code.ENTRY_REPLACED
+
+
+def test_only_version_13_knows_an_event_that_names_what_it_replaces():
+    event = units.registered().event(LATER, LCA, REPORT)
+
+    assert event._replace(replaces="A" * 43).since == 13
 
 
 def test_version_11_lets_the_last_arrival_count(change):

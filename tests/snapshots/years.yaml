@@ -1127,3 +1127,12 @@
     stated: 2026-10-17
     correction: Nhầm ngày họp
   - read: [$api/officers]
+
+# A unit sends its own report on a period again, two days later.
+2026-10-21 08:00:
+  - addition: report-date-kept
+  - {year: 2026, cluster: K2}
+  - QU period-reported: {period: ky-1, summary: Báo cáo đợt đầu}
+2026-10-23 08:00:
+  - QU period-reported: {period: ky-1, summary: Báo cáo đợt đầu có bổ sung}
+  - read: [$api/units/QU/reports]

@@ -44,7 +44,6 @@ from thidua.deciding import (
 )
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.late_deliveries import unless_overtaken
 from thidua.deciding.offers import NOTHING, Offer, hypothetical_event
 from thidua.deciding.registry import Registry, heirs, roles_held
 from thidua.deciding.rule_versions import (
@@ -55,6 +54,7 @@ from thidua_server.rules.corrections import (
     check_correction_allowed,
     check_publisher_may_withdraw,
 )
+from thidua_server.rules.last_checks import after_last_checks
 from thidua_server.rules.publisher_checks import check_cycle_open, check_own_unit, check_publisher
 from thidua_server.rules.recording import with_on_behalf_recording
 from thidua_server.rules.topic import actions_of_topics
@@ -119,7 +119,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         roles -= {Role.PRESIDING}
     context = replace(context, roles=roles)
     judgement = _check_publisher(context) or _decide_by_topic(context)
-    judgement = unless_overtaken(judgement, event, frame.recording.steps, version)
+    judgement = after_last_checks(judgement, event, view)
     if isinstance(judgement, Recorded):
         return judgement
     presiding = _presiding_unit(event, cycle)

@@ -29,7 +29,6 @@ from thidua.deciding import (
     with_officer_names,
 )
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.late_deliveries import unless_overtaken
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import acting_chair, roles_held
 from thidua_server.rules.corrections import (
@@ -37,6 +36,7 @@ from thidua_server.rules.corrections import (
     check_publisher_may_withdraw,
     unknown_item_refusal,
 )
+from thidua_server.rules.last_checks import after_last_checks
 from thidua_server.rules.publisher_checks import check_cycle_open, check_own_unit, check_publisher
 from thidua_server.rules.recording import with_on_behalf_recording
 from thidua_server.rules.topic import actions_of_topics
@@ -55,9 +55,10 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     # The approval belongs to the registry, so there is no cycle from which to build a topic's context.
     if isinstance(data, p.MovementApproved):
         roles = roles_held(event.source, registry, None, None, local_day(rx))
-        return check_required_role(event, roles, None) or movement.decide_movement_approved(
+        decision = check_required_role(event, roles, None) or movement.decide_movement_approved(
             data, event, registry, rx, view.version
         )
+        return after_last_checks(decision, event, view)
     cycle = cycle_with_targets(view, event.subject)
     if refusal := check_cycle_open(cycle.frame):
         return refusal
@@ -68,7 +69,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         or check_own_unit(event)
         or _decide_by_topic(event, Context(cycle, view, rx), roles)
     )
-    judgement = unless_overtaken(judgement, event, cycle.frame.recording.steps, version)
+    judgement = after_last_checks(judgement, event, view)
     return with_officer_names(judgement, registry, cycle.frame, before, day, version)
 
 

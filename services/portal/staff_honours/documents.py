@@ -24,7 +24,12 @@ from services.portal.papers.layout.signers import (
 )
 from services.portal.staff_honours.reasons import describe_condition, outcome_words
 from services.portal.staff_honours.year_decisions import certified_titles
-from services.reporting.queries.registry.body_names import (
+from thidua.deciding.same_name import is_same_name, name_identity
+from thidua.honours.eligibility import Check, Verdict
+from thidua.honours.evaluation import Row, paid_titles, votes_needed
+from thidua.text import display_number, document_date
+from thidua.words.codes import WORDS, Word
+from thidua_server.rules.body_names import (
     DOTS,
     SHORT_BLANK,
     SignerTitle,
@@ -32,11 +37,6 @@ from services.reporting.queries.registry.body_names import (
     signer_title_for_organisation,
     submission_addressee,
 )
-from thidua.deciding.same_name import is_same_name, name_identity
-from thidua.honours.eligibility import Check, Verdict
-from thidua.honours.evaluation import Row, paid_titles, votes_needed
-from thidua.text import display_number, document_date
-from thidua.words.codes import WORDS, Word
 lazy from services.portal.staff_honours.sitting import Sitting
 lazy from thidua.contracts.units import Honour
 lazy from thidua.honours.records import Record

@@ -20,11 +20,11 @@ from services.portal.core.rendering.errors import InvalidDetailError
 from services.portal.papers.layout.blocks import DraftingInstruction, OfficialDocument, Signature
 from services.portal.papers.layout.dates import format_date
 from services.portal.papers.layout.details import TICK, Blank, Details
-from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
 from thidua.audit.office_package import Line, make_lines
 from thidua.audit.paper_differences import Difference, FilledBlank
 from thidua.excel.cells import day_of
+from thidua_server.rules.body_names import SHORT_BLANK
 
 _DAY: Final = re.compile(r"ngày (\d\d?) tháng (\d\d?) năm (20\d\d)")
 _AMOUNT: Final = re.compile(r"\b\d{1,3}(?:\.\d{3}){1,3}\b|\b\d{1,3}(?= đồng)")

@@ -11,9 +11,9 @@ from functools import cache
 from itertools import zip_longest
 from typing import Final, NamedTuple
 
-from services.reporting.queries.registry.body_names import SHORT_BLANK
 from thidua.audit.office_package import Line
 from thidua.audit.paper_differences import Difference
+from thidua_server.rules.body_names import SHORT_BLANK
 
 _MAX_STEPS: Final = 200_000
 """The work after which the search for the fewest differences ends, and the remaining lines are paired in order."""

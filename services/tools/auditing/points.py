@@ -253,6 +253,9 @@ def current_reports(earlier: CycleEvents, unit: str) -> dict[str, tuple[date, Re
     for recorded in earlier.history:
         event, data = recorded.event, recorded.data
         item = withdrawn_event_data(data) if isinstance(data, u.CycleEventWithdrawn) else data
+        if isinstance(data, u.ReportDateKept) and data.unit == unit and not data.period:
+            *older, (_, replacement) = sent[data.kind]
+            sent[data.kind] = [*older, (older[-1][0], replacement)]
         if not isinstance(item, u.ReportSubmittedV3 | u.ReportWithdrawn) or item.unit != unit:
             continue
         versions = sent.setdefault(item.kind, [])

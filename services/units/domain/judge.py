@@ -26,9 +26,9 @@ from thidua.contracts import Event
 from thidua.contracts import units as u
 from thidua.deciding import Judge, Judgement, Recorded, Refused, View, with_officer_names
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.late_deliveries import unless_overtaken
 from thidua.deciding.rule_versions import AMENDMENT_KEEPS_PUBLISHED_RANKINGS_SINCE
 from thidua_server.rules.corrections import check_correction_allowed
+from thidua_server.rules.last_checks import after_last_checks
 from thidua_server.rules.recording import with_on_behalf_recording
 
 
@@ -48,15 +48,15 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
             or shared_units.check_other_authorities_units(context)
             or _decide_registry_change(data, context, view)
         )
+        decision = after_last_checks(decision, event, view)
         if isinstance(decision, Refused):
             return decision
         copies = tuple(shared_units.shared_unit_update_events(context))
         marks = recheck.rechecks_of_closed_years(context, copies)
         return Recorded((*decision.follows, *copies, *marks))
     year_context = cycle_context(event, view, rx)
-    steps = year_context.frame.recording.steps
     judgement = _decide_cycle_event(data, year_context)
-    judgement = unless_overtaken(judgement, event, steps, view.version)
+    judgement = after_last_checks(judgement, event, view)
     if isinstance(judgement, Recorded):
         return judgement
     return with_officer_names(

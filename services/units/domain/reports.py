@@ -19,7 +19,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines, Ladder
-from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, cycle_date_range, regulation_in_force
@@ -32,17 +32,43 @@ from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.corrections import unknown_item_refusal
 from thidua_server.rules.joining import exempting_days, owed_since
 from thidua_server.rules.points import Reporting, deadline_of_report, points_for_delay
+from thidua_server.rules.reports import has_content
+from thidua_server.rules.topic import only_generated
 lazy from services.units.domain.state import Cycle
 
 _REPORT_KINDS: Final = get_args(u.ReportSubmittedV3.model_fields["kind"].annotation)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Report:
-    """A submitted report: its arrival time and the earlier report of the same kind that it replaced."""
+    """
+    A submitted report: the time that counts as its arrival, and the earlier report of the same kind that it replaced.
+
+    ``event`` is the hash of its latest version, which the unit signed itself if it ``is_own``. ``had_content`` is
+    true if any version with this arrival time had content.
+    """
 
     arrived: datetime
+    event: str = field(default="", compare=False)
+    is_own: bool = field(default=True, compare=False)
+    had_content: bool = field(default=False, compare=False)
     replaced: Report | None = None
+
+    @classmethod
+    def of(cls, event: Event, replaced: Report | None = None) -> Report:
+        is_own = event.onbehalfof is None
+        return cls(event.effective, event.hash, is_own, has_content(dict(event.data)), replaced)
+
+    def corrected_by(self, event: Event) -> Report:
+        """Return the report after a correction. Only a recorder's can change its date."""
+        new = Report.of(event, self.replaced)
+        if not new.is_own:
+            return new
+        return replace(new, arrived=self.arrived, had_content=self.had_content or new.had_content)
+
+    def dated(self, arrived: datetime) -> Report:
+        """Return the report with the date of an earlier one that had content."""
+        return replace(self, arrived=arrived, had_content=True)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -57,7 +83,7 @@ class State(SharedState):
     reports: Mapping[tuple[str, str], Report | None] = field(default_factory=dict)
     withdrawn: frozenset[tuple[str, str]] = frozenset()
     restorable: Mapping[tuple[str, str], Report | None] = field(default_factory=dict)
-    periods: frozenset[tuple[str, str]] = frozenset()
+    periods: Mapping[tuple[str, str], Report] = field(default_factory=dict)
 
     def report_arrival_time(self, unit: str, kind: str, version: int) -> datetime | None:
         """
@@ -103,7 +129,27 @@ def decide_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) ->
     for evidence in data.evidence:
         if refusal := check_evidence_criterion(context, evidence):
             return refusal
-    return Recorded()
+    kept = _date_to_keep(context.cycle.reports.get((data.unit, data.kind)), context)
+    if kept is None:
+        return Recorded()
+    dated = u.ReportDateKept(unit=data.unit, kind=data.kind, sent_at=kept)
+    return Recorded((DerivedEvent(dated, context.frame.subject),))
+
+
+def _date_to_keep(replaced: Report | None, context: CycleContext) -> datetime | None:
+    """
+    Return the arrival time that a unit's report takes over from its own earlier one, if it does.
+
+    An empty report holds no date for a later one, and a recorder's date remains the recorder's to correct.
+    """
+    event = context.event
+    is_replacement = event.correction is None and event.onbehalfof is None
+    if context.version < u.ReportDateKept.SINCE or not is_replacement or replaced is None:
+        return None
+    has_signed_copy = any(signed == replaced.event for signed, _ in context.cycle.signed)
+    if replaced.is_own and (replaced.had_content or has_signed_copy):
+        return replaced.arrived
+    return None
 
 
 def decide_report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
@@ -200,18 +246,24 @@ def decide_period_reported(data: u.PeriodReportedV2, context: CycleContext) -> J
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Phrase.REPORT_PERIOD, "given": data.period})
     if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
         return Refused(Code.OVERLAP, {"what": Phrase.OTHER_EVIDENCE, "given": twice})
-    return Recorded()
+    kept = _date_to_keep(context.cycle.periods.get((data.unit, data.period)), context)
+    if kept is None:
+        return Recorded()
+    dated = u.ReportDateKept(unit=data.unit, kind="period", period=data.period, sent_at=kept)
+    return Recorded((DerivedEvent(dated, context.frame.subject),))
 
 
 def _evolve(cycle: Cycle, event: Event) -> Cycle:
     match event.data:
         case u.ReportSubmittedV3(unit=unit, kind=kind) if event.correction is None:
-            sent = Report(event.effective, cycle.reports.get((unit, kind)))
+            sent = Report.of(event, cycle.reports.get((unit, kind)))
             return _with_report(cycle, (unit, kind), sent)
-        case u.ReportSubmittedV3(unit=unit, kind=kind) if event.onbehalfof:
+        case u.ReportSubmittedV3(unit=unit, kind=kind):
             report = cycle.reports.get((unit, kind))
-            restated = report and Report(event.effective, report.replaced)
-            return replace(cycle, reports={**cycle.reports, (unit, kind): restated})
+            corrected = report and report.corrected_by(event)
+            return replace(cycle, reports={**cycle.reports, (unit, kind): corrected})
+        case u.ReportDateKept() as kept:
+            return _with_date_kept(cycle, kept)
         case u.ReportWithdrawn(unit=unit, kind=kind):
             report = cycle.reports.get((unit, kind))
             return replace(
@@ -221,9 +273,21 @@ def _evolve(cycle: Cycle, event: Event) -> Cycle:
                 restorable={**cycle.restorable, (unit, kind): report},
             )
         case u.PeriodReportedV2(unit=unit, period=period):
-            return replace(cycle, periods=cycle.periods | {(unit, period)})
+            report = cycle.periods.get((unit, period))
+            sent = report.corrected_by(event) if report and event.correction else Report.of(event)
+            return replace(cycle, periods={**cycle.periods, (unit, period): sent})
         case _:
             return cycle
+
+
+def _with_date_kept(cycle: Cycle, kept: u.ReportDateKept) -> Cycle:
+    key = (kept.unit, kept.period or kept.kind)
+    if kept.period:
+        return replace(
+            cycle, periods={**cycle.periods, key: cycle.periods[key].dated(kept.sent_at)}
+        )
+    report = cycle.reports[key]
+    return _with_report(cycle, key, report and report.dated(kept.sent_at))
 
 
 def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
@@ -246,7 +310,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
             # An upheld dispute undoes it even after a later report, so _check_withdrawable tests for that.
             return _with_report(cycle, (unit, kind), cycle.restorable.get((unit, kind)))
         case u.PeriodReportedV2(unit=unit, period=period) if (unit, period) in cycle.periods:
-            return replace(cycle, periods=cycle.periods - {(unit, period)})
+            return replace(cycle, periods=omit(cycle.periods, (unit, period)))
         case _:
             return None
 
@@ -319,6 +383,7 @@ TOPIC: Final[Topic[EventData]] = Topic[EventData](
         u.ReportSubmittedV3: decide_report_submitted,
         u.ReportWithdrawn: decide_report_withdrawn,
         u.PeriodReportedV2: decide_period_reported,
+        **only_generated(u.ReportDateKept),
     },
     evolve=_evolve,
     check_withdrawable=_check_withdrawable,

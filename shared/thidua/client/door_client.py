@@ -156,6 +156,7 @@ class Publisher:
         onbehalfof: str | None = None,
         document: str | None = None,
         stated: date | str | None = None,
+        replaces: str | None = None,
     ) -> str:
         """
         Sign an event of the type *wire_type* and return it as a compact JWS.
@@ -164,7 +165,8 @@ class Publisher:
         once it is in the log, so that the next event refers to it. If the event corrects an earlier one, give
         the reason as *correction*. To enter a paper document on behalf of another unit, which needs the
         authority's permission, give that unit as *onbehalfof*. Also give the document's file hash or its
-        number and date as *document*, and the day of its receipt as *stated*.
+        number and date as *document*, and the day of its receipt as *stated*. *replaces* is the hash of the event
+        that this one corrects, replaces or withdraws; it is refused if that is no longer in force.
         """
         service = service_of(wire_type)
         if service is None:
@@ -176,6 +178,7 @@ class Publisher:
             "onbehalfof": onbehalfof,
             "document": document,
             "stated": stated and str(stated),
+            "replaces": replaces,
         }
         payload = {
             "specversion": "1.0",

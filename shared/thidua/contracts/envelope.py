@@ -69,6 +69,7 @@ class Envelope(BaseModel):
     onbehalfof: Code | None = None
     document: SourceDocument | None = None
     stated: date | None = None
+    replaces: EventHash | None = None
     data: Any
 
 
@@ -268,4 +269,5 @@ def as_event(envelope: Envelope, *, event_hash: str, kid: str, rx: datetime) -> 
         envelope.onbehalfof,
         envelope.document,
         envelope.stated,
+        envelope.replaces,
     )

@@ -13,7 +13,7 @@ from thidua.contracts.ballots import BallotsEvent
 from thidua.contracts.base import EventData, Scope
 from thidua.contracts.pledges import PledgesEvent
 from thidua.contracts.recording import RecordingGranted
-from thidua.contracts.units import UnitsEvent
+from thidua.contracts.units import ReportDateKept, UnitsEvent
 from thidua.contracts.withdrawal import Withdrawal
 
 SERVICES: Final = ("units", "ballots", "pledges")
@@ -182,6 +182,8 @@ class Event(NamedTuple):
     """The paper from which the event was recorded: the hash of its file, or its number and date."""
     stated: date | None = None
     """The day on which, according to the recorder, the paper was received or the act took place."""
+    replaces: str | None = None
+    """The hash of the event that the signer saw in force, and means to correct, replace or withdraw."""
     signer: str | None = None
     """The recorder's source, set only while a record is judged with the represented unit as its ``source``."""
 
@@ -191,6 +193,9 @@ class Event(NamedTuple):
         since = (CONTRACTS[self.type].data if self.type else self.data).SINCE
         if self.onbehalfof or self.document or self.stated:
             since = max(since, RecordingGranted.SINCE)
+        if self.replaces is not None:
+            # An attribute has no class of its own, so a type of the same version stands for it.
+            since = max(since, ReportDateKept.SINCE)
         return since if self.correction is None else max(since, Withdrawal.SINCE)
 
     @property

@@ -72,6 +72,7 @@ from thidua.contracts.topics.registry import UnitShared as UnitShared
 from thidua.contracts.topics.registry import UnitSplit as UnitSplit
 from thidua.contracts.topics.reports import PeriodReported as PeriodReported
 from thidua.contracts.topics.reports import PeriodReportedV2 as PeriodReportedV2
+from thidua.contracts.topics.reports import ReportDateKept as ReportDateKept
 from thidua.contracts.topics.reports import ReportSubmitted as ReportSubmitted
 from thidua.contracts.topics.reports import ReportSubmittedV2 as ReportSubmittedV2
 from thidua.contracts.topics.reports import ReportSubmittedV3 as ReportSubmittedV3
@@ -259,6 +260,7 @@ UnitsCycleEvent = (
     | ReportSubmittedV3
     | ReportWithdrawn
     | PeriodReportedV2
+    | ReportDateKept
     | EvidenceStoredV2
     | EvidenceChecked
     | EvidenceDeleted

@@ -11,7 +11,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.contracts.remedies import withdrawn_event_data
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.deciding import invitations
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.key_offices import former_office_changes, key_office_changes
@@ -25,6 +25,7 @@ from thidua.deciding.registry_items import (
     latest_membership,
     registry_without_event,
 )
+from thidua.deciding.steps import InForce, Signing, removed_key, step_key
 from thidua.deciding.typing_errors import STATEMENT_LASTS
 
 OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
@@ -157,7 +158,7 @@ def _undo_officer_status_change(
 
 def evolve_registry(registry: Registry, event: Event) -> Registry:
     """Return *registry* after applying *event*; unrelated events leave it unchanged."""
-    after = _registry_after(registry, event)
+    after = _with_version_in_force(_registry_after(registry, event), event)
     if named := key_office_changes(event.data, event.source, event.kid, after.key_offices.get):
         after = replace(after, key_offices={**after.key_offices, **named})
     if changes := tuple(name_changes(registry, after, event)):
@@ -170,6 +171,19 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:
     # A typing error is confirmed against the deadlines at the time of its statement.
     recent = (one for one in registry.recent_rules if event.rx - one[0] <= STATEMENT_LASTS)
     return replace(after, recent_rules=(*recent, (event.rx, Registry(registry.authority, **rules))))
+
+
+def _with_version_in_force(registry: Registry, event: Event) -> Registry:
+    data = event.data
+    if event.subject != registry.authority:
+        return registry
+    if (removed := removed_key(data)) is not None:
+        return replace(registry, in_force=omit(registry.in_force, removed))
+    remedy = REMEDIES.get(type(data))
+    if not isinstance(remedy, Remedy) or not (remedy.correctable or remedy.withdrawn_by):
+        return registry
+    latest = InForce(event.hash, Signing.of(event))
+    return replace(registry, in_force={**registry.in_force, step_key(data): latest})
 
 
 def _registry_after(registry: Registry, event: Event) -> Registry:

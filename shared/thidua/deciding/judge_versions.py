@@ -594,7 +594,36 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "An order to withhold or show an entry's text is refused if it was signed before a restore that lost the entry, because another event now has that position.",
         ),
     ),
-    13: (),
+    13: (
+        Bilingual(
+            "Báo cáo nộp lại thay cho bản do chính đơn vị nộp thì giữ ngày nộp của bản đầu tiên có nội dung.",
+            "A report that replaces the unit's own keeps the date of the first one with content (report-date-kept).",
+        ),
+        Bilingual(
+            "Cơ quan chủ trì không tặng được hình thức khen thưởng thuộc thẩm quyền của mình khi hồ sơ thẩm định không đạt hoặc Hội đồng không thông qua, kể cả khi có tệp quyết định.",
+            "The authority cannot confer its own award against a failed appraisal or the council's vote, even with the decision's file.",
+        ),
+        Bilingual(
+            "Sự kiện về đơn vị, cụm hoặc quy định của năm ký trước nhưng đến muộn không thay được, cũng không rút được bản mới hơn.",
+            "A registry's event that arrives late, such as a regulation, cannot replace or withdraw a newer one.",
+        ),
+        Bilingual(
+            "Sự kiện cũ gửi lại không thay được bản mới hơn do chính khóa đó ký. Đồng hồ của máy lùi không quá năm phút thì không bị ảnh hưởng.",
+            "An old event that is sent again cannot replace a newer one of the same key. A clock may still step back by five minutes.",
+        ),
+        Bilingual(
+            "Bản đính chính, bản thay thế hoặc yêu cầu rút có thể nêu rõ mục cần thay, và bị từ chối nếu mục đó không còn hiệu lực. Nhờ đó hai người cùng sửa không làm mất phần sửa của nhau.",
+            "A correction, replacement or withdrawal can name the entry that it replaces, and is refused if that is no longer in force. Two editors so cannot undo each other.",
+        ),
+        Bilingual(
+            "Hạn nộp báo cáo trong quy định không được trước ngày bắt đầu năm thi đua.",
+            "A regulation's deadline for a report cannot lie before its year.",
+        ),
+        Bilingual(
+            "Phần chữ của sự kiện chỉ được dùng các ký tự có trong Unicode 17.0.",
+            "An event's text may use only the characters of Unicode 17.0.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

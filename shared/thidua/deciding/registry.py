@@ -29,6 +29,7 @@ from thidua.deciding.rule_versions import (
     MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
     SUCCESSOR_ACTS_FROM_ITS_DAY_SINCE,
 )
+from thidua.deciding.steps import InForce, StepKey
 from thidua.words.terms import Terms, by_name
 from thidua.words.years import year_dates
 
@@ -270,6 +271,8 @@ class Registry:
         default_factory=dict, compare=False
     )
     """The units that each key belonged to earlier, with the time until which it did."""
+    in_force: Mapping[StepKey, InForce] = field(default_factory=dict, repr=False, compare=False)
+    """The latest version of each item that can be corrected or withdrawn."""
 
     def honours_in_force(self) -> list[u.HonoursDecidedV2]:
         """Return the decisions on staff titles, ordered by office, year and running number."""

@@ -51,6 +51,13 @@ class Signing(NamedTuple):
         return cls(event.kid, min(event.time, event.rx))
 
 
+class InForce(NamedTuple):
+    """The hash of the event that an item's latest version is, and its signing."""
+
+    event: str
+    signing: Signing
+
+
 class Step(NamedTuple):
     """
     One item in force, such as a unit's report.

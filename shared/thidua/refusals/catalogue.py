@@ -124,6 +124,8 @@ class Code(StrEnum):
     SOURCE_FILE_REQUIRED = "SOURCE_FILE_REQUIRED"
     SUBMITTED_BY_UNIT = "SUBMITTED_BY_UNIT"
     NEWER_IN_FORCE = "NEWER_IN_FORCE"
+    ENTRY_REPLACED = "ENTRY_REPLACED"
+    CHARACTER_UNKNOWN = "CHARACTER_UNKNOWN"
     POSITION_LOST = "POSITION_LOST"
     NOT_OWN_RECORD = "NOT_OWN_RECORD"
     DATE_INVALID = "DATE_INVALID"
@@ -161,6 +163,7 @@ class Code(StrEnum):
     MINUTES_INCOMPLETE = "MINUTES_INCOMPLETE"
     QUOTA_EXCEEDED = "QUOTA_EXCEEDED"
     EXCLUSIVE_TITLE = "EXCLUSIVE_TITLE"
+    AWARD_REJECTED = "AWARD_REJECTED"
     REWARD_MISMATCH = "REWARD_MISMATCH"
     DECISION_UNFOUNDED = "DECISION_UNFOUNDED"
     SIGNED_ALREADY = "SIGNED_ALREADY"
@@ -1754,6 +1757,38 @@ _ROWS: Final = (
         ),
     ),
     _define_refusal(
+        Code.ENTRY_REPLACED,
+        Stage.RULE,
+        422,
+        vi=(
+            "Nội dung này vừa được thay đổi",
+            "Bản cần thay không còn hiệu lực, vì đã có người đính chính, thay hoặc rút bản đó.",
+            "Hãy mở lại nội dung để xem bản đang có hiệu lực, sửa trên bản đó rồi ký thành sự kiện mới.",
+        ),
+        en=(
+            "This has been changed meanwhile",
+            "The version that this event replaces is no longer in force: somebody has corrected, replaced or withdrawn it.",
+            "Read the version in force again, make your change to that one, and sign it as a new event.",
+        ),
+    ),
+    _define_refusal(
+        Code.CHARACTER_UNKNOWN,
+        Stage.RULE,
+        422,
+        "given",
+        "expected",
+        vi=(
+            "Có ký tự không dùng được",
+            "Phần chữ có ký tự {given}, không thuộc Unicode {expected}.",
+            "Hãy xóa hoặc gõ lại ký tự đó, thường hiện thành ô vuông, rồi gửi thành sự kiện mới.",
+        ),
+        en=(
+            "A character cannot be used",
+            "The text has the character {given}, which is not in Unicode {expected}.",
+            "Remove or retype that character, which often shows as a box, and send a new event.",
+        ),
+    ),
+    _define_refusal(
         Code.NEWER_IN_FORCE,
         Stage.RULE,
         422,
@@ -1761,12 +1796,12 @@ _ROWS: Final = (
         "expected",
         vi=(
             "Đã có bản mới hơn",
-            "Bản này ký lúc {given}. Bản đang có hiệu lực do khóa khác ký sau đó, lúc {expected}, nên được giữ nguyên.",
+            "Bản này ký lúc {given}. Bản đang có hiệu lực được ký sau đó, lúc {expected}, nên được giữ nguyên.",
             "Hãy xem bản đang có hiệu lực. Nếu vẫn muốn thay, kiểm tra đồng hồ của máy rồi ký lại thành sự kiện mới, với mã mới.",
         ),
         en=(
             "A newer version is in force",
-            "This event was signed at {given}. Another key signed the version in force later, at {expected}, so it stays.",
+            "This event was signed at {given}. The version in force was signed later, at {expected}, so it stays.",
             "Read the version in force. To replace it nevertheless, check this machine's clock, and send a new event with a new ID.",
         ),
     ),
@@ -2412,6 +2447,24 @@ _ROWS: Final = (
         ),
     ),
     _define_refusal(
+        Code.AWARD_REJECTED,
+        Stage.RULE,
+        422,
+        "unit",
+        "title",
+        "state",
+        vi=(
+            "Đề nghị khen thưởng này không được thông qua",
+            "Không tặng được {title} cho {unit}: {state}.",
+            "Nếu kết quả đó ghi sai hoặc Hội đồng đã bỏ phiếu lại, hãy đính chính hoặc ghi kết quả mới trước; nếu không, hãy bỏ đơn vị khỏi quyết định.",
+        ),
+        en=(
+            "This award was rejected",
+            "{title} cannot be awarded to {unit}: {state}.",
+            "If that result is wrong or the council has voted again, correct it or record the new vote first. Otherwise leave the unit out of the decision.",
+        ),
+    ),
+    _define_refusal(
         Code.REWARD_MISMATCH,
         Stage.RULE,
         422,
@@ -2419,13 +2472,13 @@ _ROWS: Final = (
         "given",
         vi=(
             "Mức tiền thưởng chưa khớp",
-            "Theo quy định là {expected} đồng; nhận được {given} đồng.",
-            "Tính lại theo mức lương cơ sở tại ngày quyết định và gửi thành sự kiện mới.",
+            "Theo mức lương cơ sở đang ghi trong sổ là {expected} đồng; nhận được {given} đồng.",
+            "Nếu Nhà nước đã đổi mức lương cơ sở, hãy ghi mức mới vào sổ trước. Sau đó tính theo mức tại ngày quyết định và gửi thành sự kiện mới.",
         ),
         en=(
             "The reward does not match",
-            "By the rule it is {expected} đồng; given {given} đồng.",
-            "Compute it from the base salary on the decision's date and send a new event.",
+            "With the base salary that the log has, it is {expected} đồng; given {given} đồng.",
+            "If the law has changed the base salary, record it first (base-salary-set). Then use the salary of the decision's day, and send a new event.",
         ),
     ),
     _define_refusal(

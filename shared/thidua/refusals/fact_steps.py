@@ -390,7 +390,7 @@ class Phrase(PhraseEnum):
     MINIMUM_TOTAL_BELOW_ZERO = "minimum total: below zero", "điểm tối thiểu nhỏ hơn 0"
     TOO_MANY_GROUPS = "more than {n} groups", "nhiều hơn {n} nhóm"
     CRITERION_STANDS_TWICE = "criterion {criterion} stands twice", "tiêu chí {criterion} có hai lần", "criterion {criterion} is listed twice"
-    CRITERION_IN_OTHER_GROUP = "criterion {criterion}: {group} is not its group", "tiêu chí {criterion}: {group} không phải là nhóm của tiêu chí này"
+    CRITERION_IN_OTHER_GROUP = "criterion {criterion}: {group} is not its group", "tiêu chí {criterion}: mã tiêu chí phải bắt đầu bằng mã nhóm, ví dụ {group}.1", "criterion {criterion}: a code must begin with its group, such as {group}.1"
     CRITERION_FAULT = "criterion {criterion}: {fault}", "tiêu chí {criterion}: {fault}"
     GROUP_NEEDS_CLUSTERS = "a regulation for a group needs both the group's code and its clusters", "quy định cho nhóm cụm phải ghi cả mã nhóm và các cụm"
     ANOTHER_GROUP = "the clusters of a group's regulation", "các cụm đã có quy định riêng theo nhóm"
@@ -472,6 +472,9 @@ class Phrase(PhraseEnum):
     CLASS_TAKES_NO_LESS = "class {name} takes no fewer points than the one above it", "mức xếp loại {name}: điểm tối thiểu phải thấp hơn mức đứng trên"
     CLASS_IN_USE = "class {name} is missing, and a unit is in it", "thiếu mức xếp loại {name}, trong khi đã có đơn vị ở mức này"
     DEADLINE_OUTSIDE_YEAR = "deadline {name}: {day} lies outside the year {n}", "hạn “{name}”: {day} không thuộc năm {n}"
+    DEADLINE_BEFORE_YEAR = "deadline {name}: {day} lies before the year {n} begins", "hạn “{name}”: {day} là trước ngày bắt đầu năm {n}"
+    REJECTED_BY_APPRAISAL = "the appraisal found the dossier not qualified", "hồ sơ thẩm định không đạt"
+    REJECTED_BY_COUNCIL = "the council did not approve it", "Hội đồng không thông qua"
     DEADLINE_WITHOUT_ATTESTATION = "deadline {name}: nobody attests the day of sending", "hạn “{name}”: không có ai xác nhận ngày gửi"
 
     # Eligibility findings about a unit, which are stored in the log in Vietnamese.

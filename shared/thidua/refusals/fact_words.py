@@ -92,6 +92,7 @@ _ABOUT_A_CYCLE: Final = frozenset(
         Phrase.END_OF_SCORING, Phrase.MID_YEAR_REVIEW, Phrase.CLASSES_OF_YEAR, Phrase.OFFICE_OF_YEAR, Phrase.BOTH_OFFICES,
         Phrase.MOVEMENT_OF_YEAR, Phrase.LATER_YEAR_THAN, Phrase.HAS_ORGANISATION, Phrase.HAS_REGULATION, Phrase.PLEDGE_CONTINUES_IN,
         Phrase.DEADLINE_OUTSIDE_YEAR,
+        Phrase.DEADLINE_BEFORE_YEAR,
     )
 )  # fmt: skip
 """The phrases whose numbers are a cluster's years, which are shown by name."""

@@ -561,6 +561,11 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "half-year": ("Báo cáo sáu tháng", "Half-year report", "sáu tháng", "half-year"),
         "yearly": ("Báo cáo năm", "Yearly report", "năm", "yearly"),
     },
+    "dated report": {
+        "half-year": ("Báo cáo sáu tháng", "Half-year report"),
+        "yearly": ("Báo cáo năm", "Yearly report"),
+        "period": ("Báo cáo định kỳ", "Periodic report"),
+    },
     "report state": {
         "submitted": ("đã nộp", "submitted"),
         "withdrawn": ("đã rút", "withdrawn"),

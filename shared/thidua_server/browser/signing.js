@@ -93,7 +93,7 @@ export async function signDocument(signer, typ, document) {
 
 /** Sign the next event in the key's hash chain, and return its token and the hash that identifies its receipt. */
 export async function signEvent(signer, head, event) {
-  const { origin, id, type, subject, time, seen, correction, onbehalfof, document, stated, data } = event;
+  const { origin, id, type, subject, time, seen, correction, onbehalfof, document, stated, replaces, data } = event;
   const { token, said } = await signDocument(signer, "thidua-event+jws", {
     specversion: "1.0",
     id,
@@ -110,6 +110,7 @@ export async function signEvent(signer, head, event) {
     onbehalfof: onbehalfof ?? undefined,
     document: document ?? undefined,
     stated: stated ?? undefined,
+    replaces: replaces ?? undefined,
     data,
   });
   need(token.length <= MOST_TOKEN, "event", `at most ${MOST_TOKEN} bytes when signed`, "more");

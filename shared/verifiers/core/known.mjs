@@ -187,6 +187,7 @@ export const EVENT_NAMES = new Map([
   ["thidua.units.regulation-issued.v2", "ban hành quy định thi đua"],
   ["thidua.units.regulation-issued.v3", "ban hành quy định thi đua"],
   ["thidua.units.regulation-issued.v4", "ban hành quy định thi đua"],
+  ["thidua.units.report-date-kept.v1", "giữ ngày nộp báo cáo"],
   ["thidua.units.report-submitted.v1", "nộp báo cáo"],
   ["thidua.units.report-submitted.v2", "nộp báo cáo"],
   ["thidua.units.report-submitted.v3", "nộp báo cáo"],

@@ -79,7 +79,15 @@ def test_every_member_that_a_contract_has_is_shown_by_a_golden_example() -> None
         for value in values_in(read_envelope(payload(wire_type))):
             told = {name for name, one in value if one is not None and one not in ((), {})}
             shown.setdefault(type(value), set()).update(told & value.model_fields_set)
-    optional_attributes = {"cause", "seen", "correction", "onbehalfof", "document", "stated"}
+    optional_attributes = {
+        "cause",
+        "seen",
+        "correction",
+        "onbehalfof",
+        "document",
+        "stated",
+        "replaces",
+    }
     unseen = {
         f"{kind.__module__}.{kind.__name__}.{name}"
         for kind, members in shown.items()

@@ -36,16 +36,20 @@ from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
 from thidua.deciding.rule_versions import (
+    REJECTED_AWARD_REFUSED_SINCE,
     SUCCESSOR_NOTIFIED_SINCE,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua_server.rules.awards import (
+    Rejection,
     council_allows,
     excluding_title,
+    recorded_rejection,
     reward_on,
     suspension_bars_award,
 )
+from thidua_server.rules.issuers import title_issuer
 lazy from services.ballots.domain.state import AwardProcessState, Cycle
 
 Events = b.AwardDecidedV2 | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
@@ -109,6 +113,7 @@ def decide_award_decided(data: b.AwardDecidedV2, context: EventContext) -> Judge
     return (
         check_past_date(context, data.decided_on)
         or check_prerequisites(context, award, data.decided_on, from_file=data.document is not None)
+        or _check_not_rejected(context, data.unit, data.award)
         or check_recipient_kind(title, "unit")
         or check_not_suspended(context, data.unit)
         or check_exclusive_titles(
@@ -206,6 +211,39 @@ def check_prerequisites(
         facts = {"given": str(decided_on), "expected": Phrase.DAY_OR_LATER(vote.held_on)}
         return Refused(Code.DATE_INVALID, facts)
     return None
+
+
+def _check_not_rejected(context: EventContext, unit: str, code: str) -> Refused | None:
+    """
+    Refuse a new award of the authority's own that the appraisal or the council has rejected.
+
+    A superior is not bound by either, so its decision is recorded from its file.
+    """
+    if context.version < REJECTED_AWARD_REFUSED_SINCE or context.event.correction is not None:
+        return None
+    rejection = rejection_of(context, unit, code)
+    if rejection is None or not is_conferred_by_authority(context, code):
+        return None
+    step = Phrase.REJECTED_BY_APPRAISAL if rejection == "appraisal" else Phrase.REJECTED_BY_COUNCIL
+    return Refused(Code.AWARD_REJECTED, {"unit": unit, "title": code, "state": step})
+
+
+def rejection_of(context: EventContext, unit: str, code: str) -> Rejection | None:
+    """Return the step that rejected an award of the title *code* to *unit*, if one did."""
+    dossier = context.decisions.dossiers.get(unit)
+    appraisal = dossier.result if dossier else None
+    vote = context.decisions.council.get((unit, code))
+    return recorded_rejection(context.regulation, code, appraisal, vote)
+
+
+def is_conferred_by_authority(context: EventContext, code: str) -> bool:
+    """Return whether the authority confers the title *code* itself, as opposed to a superior or the cluster."""
+    registry = context.registry
+    root = context.view.registry(registry.genesis or registry.authority)
+    authority = root.authorities.get(registry.authority, registry.authority)
+    cluster = registry.clusters.get(context.frame.cluster, "")
+    titles = context.regulation.titles if context.regulation else ()
+    return not any(title_issuer(one, cluster, authority) for one in titles if one.code == code)
 
 
 def check_exclusive_titles(

@@ -53,8 +53,7 @@ def decide_vote_cast_or_corrected(
         return judgement
     ballot, event = context.cycle.ballots[data.ballot], context.event
     return (
-        check_not_overtaken(event, ballot.signings.get(event.unit or ""), context.version)
-        or judgement
+        check_not_overtaken(event, ballot.signings.get(event.unit or ""), context.view) or judgement
     )
 
 

@@ -13,6 +13,7 @@ from typing import Final
 
 from thidua.contracts import Event, EventData, service_of, upcast
 from thidua.deciding import DerivedEvent, Refused
+from thidua.deciding.late_deliveries import replaced_event
 from thidua.deciding.log_index import service_source
 from thidua.deciding.state import touched
 from thidua.signing.base64url import encode_base64url
@@ -88,6 +89,13 @@ def run_event(ledger: Ledger, event: Event) -> DryRunResult:
             msg = f"the judges owe more than {MAX_DERIVED_EVENTS} events after {data.TYPE}"
             raise RuntimeError(msg)
     return DryRunResult(after, event, tuple(events[1:]))
+
+
+def entry_to_name(ledger: Ledger, event: Event) -> str | None:
+    """Return the hash that *event* gives as ``replaces``, so that it undoes no change that is recorded before it."""
+    view = ledger.folds[service_of(event.data.TYPE) or ""].view()
+    replaced = replaced_event(event, view)
+    return replaced if event._replace(replaces=replaced).since <= view.version else None
 
 
 def try_in_order(

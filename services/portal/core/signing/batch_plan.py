@@ -12,7 +12,7 @@ from datetime import datetime
 from hashlib import sha256
 from typing import Any, Final, NamedTuple
 
-from services.portal.core.ledger.dry_run import DryRunResult
+from services.portal.core.ledger.dry_run import DryRunResult, entry_to_name
 from services.portal.core.signing.rehearsal import Rehearsal
 from services.reporting.projections.log.corrections import replacements_at_positions
 from services.reporting.projections.log.timeline import find_events_by_id_prefix
@@ -22,6 +22,7 @@ from thidua.deciding import Refused
 from thidua.deciding.log_index import service_source
 from thidua.signing.base64url import encode_base64url
 lazy from services.portal.core.desk.request_context import DeskRequest
+lazy from services.portal.core.ledger.ledger import Ledger
 
 _ID_PREFIX: Final = "b."
 _ID_DIGEST_LENGTH: Final = 22
@@ -112,8 +113,10 @@ class EventBatchPlan(Rehearsal):
             self.run(envelope, earlier.hash)
         elif not is_recorded or isinstance(data, Withdrawal):
             # Nothing replaces a withdrawal, so only the judge knows whether its item is back.
+            before = self.ledger
             result = self.run(envelope, digest)
             if not isinstance(result, Refused):
+                envelope |= self._replaced_entry(before, result.event)
                 self.events.append(
                     PlannedEvent(envelope, result.event, tuple(files), _has_remote_effects(result))
                 )
@@ -128,6 +131,13 @@ class EventBatchPlan(Rehearsal):
     def accepted(self) -> list[Event]:
         """The planned events, as the judges saw them."""
         return [planned.event for planned in self.events]
+
+    def _replaced_entry(self, before: Ledger, event: Event) -> dict[str, str]:
+        """Return the attribute that names what *event* replaces. An event of this batch has no hash until it is signed."""
+        replaced = entry_to_name(before, event)
+        if replaced is None or any(one.hash == replaced for one in self.simulated):
+            return {}
+        return {"replaces": replaced}
 
     def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _EarlierEvent]:
         """Return the events of one type that this user signed in earlier batches, keyed by event id without the trailing counter."""

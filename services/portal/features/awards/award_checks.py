@@ -5,9 +5,7 @@ from typing import Final
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Finding, Obstacle, Question
-from services.reporting.queries.rulebook.issuers import find_issuer
 from thidua.contracts.ballots import AwardDecidedV2
-from thidua.deciding.registry import regulation_in_force
 from thidua.words.codes import Word
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
@@ -27,7 +25,7 @@ _REMEDIES: Final[Mapping[Rejection, Word]] = {
 
 
 def check_awards(rehearsed: Rehearsed) -> Iterator[Finding]:
-    """Stop a new award that goes against a recorded rejection. The judge accepts it with a file."""
+    """Question a superior's award against a recorded rejection, and stop the authority's own, as version 13 does."""
     for event, data in rehearsed.new(AwardDecidedV2):
         yield from _check_award(
             rehearsed.request, rehearsed.after, event.subject, data.unit, data.award
@@ -40,9 +38,10 @@ def _check_award(
     formatter = request.formatter.for_cycle(cycle)
     t = formatter.t
     award = f"{formatter.title_or_office_name(title)}, {formatter.name(unit)}"
-    if rejection := ballots.YearEndState(after.ballots, cycle, request.now).rejection(unit, title):
+    year = ballots.YearEndState(after.ballots, cycle, request.now)
+    if rejection := year.rejection(unit, title):
         text = f"{award}: {formatter.label('award obstacle', rejection)}."
-        if _is_conferred_by_another_body(request, after, cycle, title):
+        if not year.is_conferred_by_authority(title):
             answer = t(
                 "Cơ quan có thẩm quyền vẫn quyết định tặng, theo tệp đính kèm",
                 "The conferring body awarded it nevertheless, as the attached file shows",
@@ -60,12 +59,3 @@ def _check_award(
             "Đây là quyết định mới, tặng hình thức này", "This is a new decision to award it"
         )
         yield Question(f"{award}: {earlier}.", answer)
-
-
-def _is_conferred_by_another_body(
-    request: DeskRequest, ledger: Ledger, cycle: str, code: str
-) -> bool:
-    frame = ledger.frame(cycle)
-    regulation = regulation_in_force(ledger.registry(frame.authority), frame)
-    titles = regulation.titles if regulation else ()
-    return any(find_issuer(request.read, cycle, one) for one in titles if one.code == code)

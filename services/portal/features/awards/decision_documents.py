@@ -28,11 +28,11 @@ from services.portal.papers.layout.openings import decision_opening
 from services.portal.papers.layout.subjects import YEAR
 from services.reporting.queries.awards.award_queries import Award, decisions_of_day, read_awards
 from services.reporting.queries.awards.progress_queries import read_award_progress
-from services.reporting.queries.registry.body_names import (
+from thidua_server.rules.awards import has_council_approved
+from thidua_server.rules.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )
-from thidua_server.rules.awards import has_council_approved
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

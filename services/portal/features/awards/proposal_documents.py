@@ -47,13 +47,13 @@ from services.reporting.projections.classes import read_performance_classes
 from services.reporting.queries.awards.award_queries import Award, read_awards
 from services.reporting.queries.awards.statistics import awards_only_imported
 from services.reporting.queries.dossier_queries import list_dossiers
-from services.reporting.queries.registry.body_names import (
+from services.reporting.queries.voting.ballot_queries import Ballot, list_ballots
+from thidua.contracts.subject import parse_subject
+from thidua_server.rules.body_names import (
     DOTS,
     SHORT_BLANK,
     submission_addressee,
 )
-from services.reporting.queries.voting.ballot_queries import Ballot, list_ballots
-from thidua.contracts.subject import parse_subject
 lazy from services.portal.papers.layout.document_data import DocumentData
 lazy from thidua_server.rules.award_progress import State
 

@@ -8,14 +8,15 @@ from services.portal.core.desk.tasks import task_name
 from services.portal.core.field_names import event_field
 from services.portal.core.ledger.base_salary import UnrecordedSalary, unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
-from services.portal.core.signing.findings import Information
+from services.portal.core.signing.findings import Finding, Information, Question
 from services.reporting.queries.awards.award_queries import rewards_in_force
+from thidua.contracts import EventData
 from thidua.contracts.units import BaseSalarySet
 lazy from services.portal.core.signing.review_checks import Rehearsed
 lazy from thidua.deciding.registry import Registry
 
 
-def check_salaries(rehearsed: Rehearsed) -> Iterator[Information]:
+def check_salaries(rehearsed: Rehearsed) -> Iterator[Finding]:
     """Name the base salary of each new reward that the law has changed, and the rewards that a new salary outdates."""
     request = rehearsed.request
     after = rehearsed.after
@@ -32,13 +33,25 @@ def check_salaries(rehearsed: Rehearsed) -> Iterator[Information]:
             if registry.salary(missing.statutory.since) == missing.statutory.amount:
                 yield Information(_recorded_along(request, missing))
             else:
-                kept = request.formatter.t(
-                    "Quyết định này tính theo mức đang ghi trong sổ.",
-                    "This decision uses the recorded amount.",
-                )
-                yield Information(f"{request.formatter.t(*missing.description[:2])} {kept}")
+                yield _replaced_salary(rehearsed, missing)
         if repriced := _repriced_rewards(request, before, registry):
             yield Information(repriced)
+
+
+def _replaced_salary(rehearsed: Rehearsed, missing: UnrecordedSalary) -> Finding:
+    """Say that a reward uses a salary which the law has replaced. Only a correction has a reason to keep it."""
+    t = rehearsed.request.formatter.t
+    kept = t(
+        "Quyết định này tính theo mức đang ghi trong sổ.", "This decision uses the recorded amount."
+    )
+    text = f"{t(*missing.description[:2])} {kept}"
+    if all(event_field(data, "reward") is None for _, data in rehearsed.new(EventData)):
+        return Information(text)
+    advice = t(
+        "Hãy ghi mức lương cơ sở mới vào sổ trước.",
+        "Record the new base salary first (base-salary-set).",
+    )
+    return Question(f"{text} {advice}", t("Vẫn tính theo mức cũ", "Use the old amount"))
 
 
 def _recorded_along(request: DeskRequest, missing: UnrecordedSalary) -> str:

@@ -21,7 +21,7 @@ from services.portal.papers.layout.openings import decision_opening, unit_docume
 from services.portal.papers.layout.signatures import signature_block, unit_head_signature
 from services.reporting.projections.commendations import Commendation, list_commendations
 from services.reporting.queries.awards.award_queries import decisions_of_day
-from services.reporting.queries.registry.body_names import submission_addressee
+from thidua_server.rules.body_names import submission_addressee
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 _KINDS: Final = {"sudden": "khen thưởng đột xuất", "thematic": "khen thưởng theo chuyên đề"}

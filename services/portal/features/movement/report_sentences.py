@@ -7,7 +7,7 @@ from services.portal.papers.layout.body import end_with_full_stop, list_with_int
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.queries.registry.body_names import DOTS
+from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

@@ -40,8 +40,8 @@ from services.reporting.queries.pledge.pledge_queries import (
     find_pledge,
 )
 from services.reporting.queries.pledge.pledge_queries import Signature as PledgeSignature
-from services.reporting.queries.registry.body_names import DOTS
 from services.reporting.queries.year.board import last_valid_day
+from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

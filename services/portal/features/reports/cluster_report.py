@@ -50,9 +50,9 @@ from services.reporting.queries.pledge.pledge_queries import (
     find_campaign_launch,
     find_pledge,
 )
-from services.reporting.queries.registry.body_names import DOTS
 from services.reporting.queries.reports.report_queries import submitted_reports
 from services.reporting.queries.year.board import read_progress_board
+from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

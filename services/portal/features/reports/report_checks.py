@@ -4,11 +4,12 @@ from collections.abc import Iterator, Sequence
 
 from services.portal.core.desk.task_seasons import early_year_end_notice
 from services.portal.core.signing.findings import Finding, Information, Question
-from services.reporting.queries.reports.report_queries import has_content, submitted_reports
+from services.reporting.queries.reports.report_queries import submitted_reports
 from services.units.queries import reporting
 from thidua.clock import local_day
 from thidua.contracts import EventData
 from thidua.contracts import units as u
+from thidua_server.rules.reports import has_content
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
 lazy from services.portal.core.signing.review_checks import Rehearsed

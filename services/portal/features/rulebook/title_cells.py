@@ -9,11 +9,12 @@ from services.portal.core.workspace.cells import Cell, Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.features.rulebook.spare_rows import spare_keys
 from services.portal.papers.layout.names import slug
-from services.reporting.queries.registry.body_names import SHORT_BLANK
-from services.reporting.queries.rulebook.issuers import THE_AUTHORITY, find_issuer
+from services.reporting.queries.rulebook.issuers import find_issuer
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding.same_name import is_same_name
+from thidua_server.rules.body_names import SHORT_BLANK
+from thidua_server.rules.issuers import THE_AUTHORITY
 
 _MAX_CODE_LENGTH: Final = 44
 

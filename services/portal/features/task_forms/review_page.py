@@ -40,6 +40,7 @@ from services.portal.core.forms.form_parsing import (
 from services.portal.core.forms.forms import FormBuilder, iter_field_labels, selected_options
 from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
+from services.portal.core.ledger.dry_run import entry_to_name
 from services.portal.core.signing.findings import Question
 from services.portal.core.signing.refused_review import render_refused_review
 from services.portal.core.signing.review_checks import Rehearsed, review_findings
@@ -131,6 +132,8 @@ def render_review(
     ]
     new_tasks = newly_available_tasks(earlier_tasks, required)
     envelope = event.envelope()
+    if replaced := entry_to_name(desk_request.ledger, tried.event):
+        envelope["replaces"] = replaced
     if desk_request.ledger.is_sandbox:
         envelope["time"] = format_instant(at)
     own = (

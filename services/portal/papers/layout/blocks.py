@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime
 from typing import ClassVar, Final, TypeAlias
 
-from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.text import document_date
+from thidua_server.rules.body_names import DOTS, SHORT_BLANK
 
 PERSON: Final = f"Ông (bà) {DOTS}"
 STATE: Final = "Cộng hòa xã hội chủ nghĩa Việt Nam"

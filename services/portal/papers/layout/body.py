@@ -14,7 +14,7 @@ from services.portal.papers.layout.blocks import (
     Paragraph,
     Table,
 )
-from services.reporting.queries.registry.body_names import DOTS
+from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

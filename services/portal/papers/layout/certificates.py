@@ -21,8 +21,8 @@ from pydantic import BaseModel, BeforeValidator, Field, TypeAdapter, field_valid
 from services.portal.papers.layout.blocks import MOTTO, STATE, place_and_date
 from services.portal.papers.layout.packing import xml_safe
 from services.portal.papers.layout.provenance import SANDBOX_MARK
-from services.reporting.queries.registry.body_names import DOTS
 from thidua.text import document_date
+from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.word_template import (
     blank_document,  # keeps office libraries out of startup
 )

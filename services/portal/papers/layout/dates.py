@@ -3,9 +3,9 @@
 from datetime import date
 from typing import Final
 
-from services.reporting.queries.registry.body_names import SHORT_BLANK
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
 from thidua.text import document_date
+from thidua_server.rules.body_names import SHORT_BLANK
 
 NO_TIME: Final = f"{SHORT_BLANK} giờ {SHORT_BLANK}"
 

@@ -3,7 +3,7 @@
 from services.portal.papers.layout.amounts import amount_with_words
 from services.portal.papers.layout.blocks import Block, Paragraph
 from services.portal.papers.layout.signatures import authority_signature_blocks
-from services.reporting.queries.registry.body_names import (
+from thidua_server.rules.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )

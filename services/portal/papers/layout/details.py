@@ -15,8 +15,8 @@ from typing import Final, Literal, NamedTuple
 
 from services.portal.core.rendering.errors import InvalidDetailError
 from services.portal.papers.layout.blocks import PERSON
-from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.excel.cells import CellFaultError, day_of
+from thidua_server.rules.body_names import DOTS, SHORT_BLANK
 
 Kind = Literal["line", "person", "text", "day", "amount", "tick"]
 FIELD_PREFIX: Final = "ghi/"

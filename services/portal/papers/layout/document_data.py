@@ -31,7 +31,6 @@ from services.reporting.projections.scoring.ranking import (
 from services.reporting.projections.year.cycles import steps
 from services.reporting.queries.awards.award_queries import Award, read_awards
 from services.reporting.queries.pledge.pledge_queries import PledgeTarget, last_pledge_year
-from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.reporting.queries.registry.members import (
     day_within_year,
     list_year_members,
@@ -43,6 +42,7 @@ from thidua.clock import local_day, start_of_local_day
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.officers import ActingOfficers
+from thidua_server.rules.body_names import SHORT_BLANK
 lazy from services.portal.core.rendering.formatting import Formatter
 lazy from services.portal.core.rendering.targets import TargetWording
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache

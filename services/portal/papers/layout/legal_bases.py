@@ -6,8 +6,8 @@ from typing import Final
 
 from services.portal.papers.layout.letterheads import body_key
 from services.portal.papers.layout.names import slug
-from services.reporting.queries.registry.body_names import is_peoples_committee
 from thidua_server.law.in_force import regime
+from thidua_server.rules.body_names import is_peoples_committee
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 _LEGAL_DOCUMENT_TYPES: Final = {

@@ -10,9 +10,9 @@ from services.reporting.projections.recording.offices import (
     find_office_place,
 )
 from services.reporting.projections.registry.letterheads import letterhead
-from services.reporting.queries.registry.body_names import SHORT_BLANK, parent_by_name
 from thidua.clock import local_day
 from thidua.deciding.same_name import is_same_name
+from thidua_server.rules.body_names import SHORT_BLANK, parent_by_name
 lazy from services.portal.papers.layout.details import Details
 lazy from services.portal.papers.layout.document_data import DocumentData
 

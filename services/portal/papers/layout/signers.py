@@ -3,7 +3,7 @@
 import re
 from typing import Final, NamedTuple
 
-from services.reporting.queries.registry.body_names import (
+from thidua_server.rules.body_names import (
     ANY_HEAD,
     SignerTitle,
     is_peoples_committee,

@@ -8,7 +8,7 @@ from itertools import zip_longest
 from typing import Final, NamedTuple
 
 from services.portal.papers.layout import blocks as b
-from services.reporting.queries.registry.body_names import SHORT_BLANK
+from thidua_server.rules.body_names import SHORT_BLANK
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 _NAME: Final = re.compile("\0([^\0]+)\0([^\0]+)\0")

@@ -21,7 +21,7 @@ from services.portal.papers.layout import blocks as a
 from services.portal.papers.layout.packing import strip_timestamps, xml_safe
 from services.portal.papers.layout.provenance import MAX_PROPERTY_LENGTH, Provenance
 from services.portal.papers.layout.word_template import WIDTH, blank_document, create_xml_element
-from services.reporting.queries.registry.body_names import DOTS
+from thidua_server.rules.body_names import DOTS
 
 _LETTERHEAD_WIDTHS: Final = (Mm(64), WIDTH - Mm(64))
 _QR_SIDE: Final = Mm(16)

@@ -13,9 +13,9 @@ from services.reporting.projections.commendations import Commendation, list_comm
 from services.reporting.projections.log.corrections import items_in_order
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.queries.awards.award_queries import Award, read_awards
-from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.contracts import ballots as b
 from thidua.contracts.commendations import CommendationDecided
+from thidua_server.rules.body_names import DOTS, SHORT_BLANK
 lazy from services.portal.papers.layout.document_data import DocumentData
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 

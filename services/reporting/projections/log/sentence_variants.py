@@ -10,7 +10,6 @@ from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline_sentences import Variant
 from services.reporting.projections.voting.ballots import ballots
 from services.reporting.queries.officers.seats import read_seats
-from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
 from services.reporting.queries.voting.ballot_queries import list_ballots
 from services.reporting.queries.voting.slips import count_slips
@@ -21,6 +20,7 @@ from thidua.contracts import commendations as c
 from thidua.contracts import units as u
 from thidua.language import Bilingual
 from thidua.words.events import EVENTS
+from thidua_server.rules.body_names import SHORT_BLANK
 lazy from services.reporting.engine.rows import Row
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 

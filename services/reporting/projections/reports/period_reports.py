@@ -10,6 +10,7 @@ from services.reporting.engine.columns import (
     timestamp_column,
 )
 from services.reporting.engine.projection import Projection
+from thidua.clock import format_instant
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 lazy from services.reporting.engine.projected_entry import ProjectedEntry
@@ -52,6 +53,13 @@ def _on_periodic_report_submitted(
         hash=entry.hash,
         position=entry.position,
     )
+
+
+@PERIOD_REPORTS.on(u.ReportDateKept)
+def _on_date_kept(entry: ProjectedEntry, data: u.ReportDateKept, rows: BufferedRows) -> None:
+    if data.period:
+        rx = format_instant(data.sent_at)
+        rows.upsert(period_reports, entry.subject, data.unit, data.period, rx=rx)
 
 
 def list_period_reports(read: ReadSnapshot, cycle: str, unit: str) -> list[Row]:

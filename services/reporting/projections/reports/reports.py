@@ -42,6 +42,10 @@ def on_report_submitted(
     _put_current_report(entry, rows, data.unit, data.kind)
 
 
+def on_report_date_kept(entry: ProjectedEntry, data: u.ReportDateKept, rows: BufferedRows) -> None:
+    _put_current_report(entry, rows, data.unit, data.kind)
+
+
 def _put_current_report(entry: ProjectedEntry, rows: BufferedRows, unit: str, kind: str) -> bool:
     """Make a unit's latest report that is not withdrawn its current report, and return whether such a report exists."""
     report = current_report(entry, rows, unit, kind)

@@ -15,6 +15,7 @@ from services.reporting.engine.columns import (
     timestamp_column,
 )
 from services.reporting.engine.projection import Projection
+from thidua.clock import format_instant
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding.rule_versions import WITHDRAWAL_RESTORES_REPORT_SINCE
@@ -80,6 +81,12 @@ def _on_report_submitted(
         rx=rx,
         hash=entry.hash,
     )
+
+
+@SENT_REPORTS.on(u.ReportDateKept)
+def _on_date_kept(entry: ProjectedEntry, data: u.ReportDateKept, rows: BufferedRows) -> None:
+    if report := _latest_active_report(rows, entry.subject, data.unit, data.kind):
+        rows.put(sent_reports, **{**report, "rx": format_instant(data.sent_at)})
 
 
 @SENT_REPORTS.on(u.ReportWithdrawn)

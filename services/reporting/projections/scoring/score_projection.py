@@ -8,6 +8,7 @@ from typing import Any
 from services.reporting.engine.projected_entry import ProjectedEntry, format_log_time
 from services.reporting.engine.projection import Projection
 from services.reporting.projections.reports.reports import (
+    on_report_date_kept,
     on_report_restored,
     on_report_submitted,
     on_report_withdrawn,
@@ -59,6 +60,7 @@ SCORES = Projection(
     teams,
 )
 SCORES.on(u.ReportSubmittedV3)(on_report_submitted)
+SCORES.on(u.ReportDateKept)(on_report_date_kept)
 SCORES.on(u.ReportWithdrawn)(on_report_withdrawn)
 SCORES.on_withdrawn(u.ReportWithdrawn)(on_report_restored)
 SCORES.delete_when_withdrawn(u.ScoreSheetSubmittedV3, sheets)

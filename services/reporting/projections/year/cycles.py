@@ -291,6 +291,12 @@ def _on_report_submitted(
     _record_step(entry, rows, data.unit, report_step_name(data.kind))
 
 
+@CYCLES.on(u.ReportDateKept)
+def _on_report_date_kept(entry: ProjectedEntry, data: u.ReportDateKept, rows: BufferedRows) -> None:
+    if report := current_report(entry, rows, data.unit, data.kind):
+        rows.upsert(steps, entry.subject, data.unit, report_step_name(data.kind), rx=report["rx"])
+
+
 @CYCLES.on(u.ReportWithdrawn)
 def _on_report_withdrawn(
     entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows

@@ -6,6 +6,7 @@ from services.reporting.projections.evidence.signed_papers import signed_papers
 from services.reporting.projections.reports.period_reports import period_reports
 from services.reporting.projections.reports.reports import reports
 from services.reporting.projections.reports.sent_reports import sent_reports
+from thidua_server.rules.reports import has_content
 lazy from services.reporting.engine.rows import Row
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
@@ -31,11 +32,6 @@ def submitted_reports(
 def find_report(read: ReadSnapshot, cycle: str, unit: str, kind: str) -> Row | None:
     """Return a unit's report of *kind* that is in force, if it has one."""
     return next(iter(submitted_reports(read, cycle, unit, kind)), None)
-
-
-def has_content(report: Row) -> bool:
-    """Return whether a report's row or event data has a summary, figures or files."""
-    return any(report.get(name) for name in ("summary", "figures", "evidence"))
 
 
 def _has_signed_copy(read: ReadSnapshot, report: Row) -> bool:

@@ -19,11 +19,12 @@ from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import Frame, Registry, regulation_in_force
+from thidua.deciding.registry import Frame, Registry, cycle_date_range, regulation_in_force
 from thidua.deciding.rule_versions import (
     DEADLINES_FOLLOW_SCHOOL_YEAR_SINCE,
     REGULATION_AMENDED_AFTER_RANKING_SINCE,
     REGULATION_PER_CLUSTER_GROUP_SINCE,
+    REPORT_DEADLINE_IN_ITS_YEAR_SINCE,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -90,11 +91,7 @@ def decide_regulation_issued(data: u.RegulationIssuedV4, context: RegistryContex
     Once a ranking exists, the parts of the regulation on which the ranking depends cannot be amended.
     """
     registry = context.registry
-    before = (
-        registry.regulations.get(data.year)
-        if data.group is None
-        else registry.group_regulations.get((data.year, data.group))
-    )
+    before = _amended_regulation(data, registry)
     if before == data:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.REGULATION_OF_YEAR(data.year)})
     if error := _find_regulation_error(data) or _find_deadline_error(data, context):
@@ -236,7 +233,39 @@ def _find_deadline_error(data: u.RegulationIssuedV4, context: RegistryContext) -
             "yearly_report",
         }:
             return Phrase.DEADLINE_WITHOUT_ATTESTATION(name)
+    return _find_report_due_before_year(data, context)
+
+
+def _find_report_due_before_year(
+    data: u.RegulationIssuedV4, context: RegistryContext
+) -> str | None:
+    """Name a report's new deadline that passes before the year of any of the regulation's clusters has begun."""
+    if context.version < REPORT_DEADLINE_IN_ITS_YEAR_SINCE:
+        return None
+    # The context of a correction lacks the corrected regulation.
+    registry = context.view.registry(context.event.subject)
+    frames = (
+        Frame(f"{registry.authority}/{cluster}/{data.year}")
+        for cluster in data.clusters or registry.clusters
+    )
+    first_days = (cycle_date_range(registry, frame)[0] for frame in frames)
+    first_day = min(first_days, default=date(data.year, 1, 1))
+    before = _amended_regulation(data, registry)
+    # A published ranking fixes its deadlines, and the rest of its regulation must stay open to amendments.
+    kept = dict(before.deadlines) if before else {}
+    for name, deadline in data.deadlines:
+        is_new = name in {"half_year_report", "yearly_report"} and deadline != kept.get(name)
+        if is_new and deadline is not None and deadline.last_day < first_day:
+            return Phrase.DEADLINE_BEFORE_YEAR(name, deadline.date, data.year)
     return None
+
+
+def _amended_regulation(
+    data: u.RegulationIssuedV4, registry: Registry
+) -> u.RegulationIssuedV4 | None:
+    if data.group is None:
+        return registry.regulations.get(data.year)
+    return registry.group_regulations.get((data.year, data.group))
 
 
 def available_yearly_rule_actions(context: RegistryContext) -> Iterator[Offer]:

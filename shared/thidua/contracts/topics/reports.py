@@ -7,11 +7,13 @@ from pydantic import SerializeAsAny
 from thidua.contracts.about import About
 from thidua.contracts.base import (
     Code,
+    DerivedEventData,
     EventData,
     Evidence,
     EvidenceV2,
     EvidenceV3,
     Figure,
+    Moment,
     Points,
     Reason,
     Role,
@@ -65,8 +67,8 @@ class ReportSubmittedV3(ReportSubmittedV2):
                     "Corrected while the year is open; withdrawn or submitted again while scoring is open.",
                 ),
                 effect=Bilingual(
-                    "Bản đính chính giữ ngày nộp ban đầu. Riêng bên nhập thay sửa được ngày nhận đã ghi, khi chưa chốt chấm điểm.",
-                    "A correction keeps the original date. Only a recorder can correct the date that it stated, while scoring is open.",
+                    "Bản đính chính, và bản nộp lại thay cho bản có nội dung của chính đơn vị, giữ ngày nộp ban đầu. Riêng bên nhập thay sửa được ngày nhận đã ghi, khi chưa chốt chấm điểm.",
+                    "A correction keeps the original date, and so does a report that replaces the unit's own one with content. Only a recorder can correct the date that it stated, while scoring is open.",
                 ),
             ),
             mending=Bilingual(
@@ -149,4 +151,31 @@ class PeriodReportedV2(PeriodReported):
                 until=YEAR_OPEN,
                 effect=NOTHING_DEPENDS,
             ),
+        )
+
+
+class ReportDateKept(DerivedEventData):
+    """
+    A unit has replaced its own report, and the new one keeps the date of the old.
+
+    *period* is given if that is the report's *kind*. *sent_at* is the time of the unit's first report with content.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.report-date-kept.v1"
+    SINCE: ClassVar[int] = 13
+    unit: Code
+    kind: Literal["half-year", "yearly", "period"]
+    period: Slug | None = None
+    sent_at: Moment
+
+    @classmethod
+    def describe_type(cls) -> About:
+        return About(
+            name="giữ ngày nộp báo cáo",
+            vi="Báo cáo nộp lại của {unit} giữ ngày nộp ban đầu",
+            en="The report that {unit} submitted again keeps its first date",
+            labels={
+                "kind": FieldWords("Loại báo cáo", "Kind", codes="dated report"),
+                "sent_at": FieldWords("Tính là nộp lúc", "Counts as sent at"),
+            },
         )

@@ -56,11 +56,11 @@ async def test_the_clusters_report_counts_it_as_sent(site):
     assert "Chưa gửi" not in paper
 
 
-async def test_its_content_is_a_required_replacement_whose_review_shows_the_cost(site):
+async def test_its_content_is_a_required_replacement_that_keeps_the_date_of_the_first_content(site):
     assert "báo cáo" in (await text(site, "/ban-lam-viec/LCA", "//section[@class='to-do']")).lower()
     page = await review(site, "LCA", {"bao-cao/yearly/LCA/tom-tat": "Đã hoàn thành kế hoạch"})
-    assert "ngày nộp đổi từ 26/10/2020 thành 13/11/2020" in page
-    assert "điểm đổi từ 5" in page
+    assert "Đã kiểm tra: sổ sẽ nhận tất cả" in page
+    assert "ngày nộp đổi" not in page
 
 
 async def test_the_review_of_the_closing_names_it(site):

@@ -13,7 +13,6 @@ lazy from fastapi import FastAPI
 from services.archive.store import SealedLog
 from services.portal.features.voting.documents import record_number
 from services.portal.papers.layout.packing import MEDIA
-from services.reporting.queries.registry.body_names import DOTS
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, seal, site_on
@@ -25,6 +24,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.tlog.notes import unsigned
+from thidua_server.rules.body_names import DOTS
 
 PAGE = f"/nam/{CYCLE}/bo-phieu/{{}}/bien-ban"
 FILE = f"{PAGE}.docx"

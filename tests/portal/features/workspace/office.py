@@ -199,7 +199,10 @@ class Office:
                 *(event[name] for name in ("type", "subject", "data")),
                 event_id=event.get("id"),
                 stated=event.get("stated") and date.fromisoformat(event["stated"]),
-                **{name: event.get(name) for name in ("onbehalfof", "document", "correction")},
+                **{
+                    name: event.get(name)
+                    for name in ("onbehalfof", "document", "correction", "replaces")
+                },
             )
             reply = door.send(jws, arrival=real_now() + later)
             assert not reply.document.get("code"), (event, reply.document)

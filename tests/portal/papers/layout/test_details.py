@@ -6,7 +6,7 @@ from services.portal.core.rendering.errors import InvalidDetailError
 from services.portal.papers.layout.amounts import amount_in_words
 from services.portal.papers.layout.blocks import PERSON
 from services.portal.papers.layout.details import MAX_LENGTH, Details
-from services.reporting.queries.registry.body_names import DOTS
+from thidua_server.rules.body_names import DOTS
 
 
 def test_a_shared_detail_fills_every_document_and_an_own_one_only_its_document():

@@ -7,12 +7,12 @@ from docx import Document
 
 from services.portal.papers.layout.blocks import PERSON
 from services.portal.papers.layout.provenance import SANDBOX_MARK
-from services.reporting.queries.registry.body_names import DOTS
 from tests.portal.support.amended_awards import amended_awards
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
 from tests.reporting.entries import CYCLE, NEXT
 from tests.reporting.year import FLAG, PRAISE
+from thidua_server.rules.body_names import DOTS
 
 PAGE = f"/nam/{CYCLE}/in-bang-khen"
 OFFICE = "Sở Văn hóa, Thể thao và Du lịch"

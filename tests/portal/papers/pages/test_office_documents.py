@@ -10,7 +10,6 @@ from datetime import date
 
 import pytest
 
-from services.reporting.queries.registry.body_names import issuing_body
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
@@ -31,6 +30,7 @@ from thidua.contracts import units as u
 from thidua.deciding.log_index import service_key_id, service_source
 from thidua.text import display_number
 from thidua_server.law.in_force import salary
+from thidua_server.rules.body_names import issuing_body
 
 PROVINCE = "Ủy ban nhân dân tỉnh Hải Vân"
 OFFICE = u.RecordingOfficeNamed(name_vi="Đơn vị AA", place="Hải Vân", symbol="KTĐ")

@@ -14,7 +14,6 @@ from services.portal.papers.layout.word import to_word
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projector.as_of import read_models_as_of
-from services.reporting.queries.registry.body_names import signer_title_for_organisation
 from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.portal.support.word_files import WordFile, read_word
 from tests.reporting import year
@@ -24,6 +23,7 @@ from tests.support.played import played
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua_server.rules.body_names import signer_title_for_organisation
 
 pytestmark = pytest.mark.slow
 

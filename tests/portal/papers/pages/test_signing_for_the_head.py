@@ -12,11 +12,11 @@ from services.portal.papers.pages.catalogue import (
     build_document,
 )
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.queries.registry.body_names import DOTS
 from tests.portal.support.sites import followed
 from tests.reporting.entries import CYCLE
 from tests.reporting.year import year_2020
 from thidua.words.terms import Terms
+from thidua_server.rules.body_names import DOTS
 
 COMMITTEE = "Ủy ban nhân dân tỉnh Hải Vân"
 

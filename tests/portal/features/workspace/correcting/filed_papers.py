@@ -7,8 +7,8 @@ from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards.proposal_documents import build_award_proposal_letter
 from services.portal.features.conference.minutes import conference_minutes
 from services.portal.papers.layout.document_data import DocumentData
-from services.reporting.queries.registry.body_names import SHORT_BLANK
 from tests.portal.features.workspace.office import CYCLE
+from thidua_server.rules.body_names import SHORT_BLANK
 
 _PAPERS = {
     "minutes": ("to-trinh/bien-ban", conference_minutes, "hoi-nghi-1"),

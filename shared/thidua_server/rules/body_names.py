@@ -1,4 +1,8 @@
-"""What the name of a public body tells: the title of its head, and the body above it."""
+"""
+What the name of a public body tells: the title of its head, and the body above it.
+
+A judge uses this to tell who confers a title, so a change must keep the answers of ``title_issuer``.
+"""
 
 import re
 from collections.abc import Iterable
