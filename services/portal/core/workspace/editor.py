@@ -13,7 +13,6 @@ from pydantic_core import to_json
 
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.workspace.cells import (
-    EXPECTED,
     NO_OPTIONS,
     YES,
     Cell,
@@ -23,9 +22,9 @@ from services.portal.core.workspace.cells import (
     parse_value,
 )
 from services.portal.core.workspace.draft import Change, Draft
+from services.portal.core.workspace.invalid_values import explain_invalid, explain_unparsable
 from services.portal.core.workspace.recorded import RecordedItem, RecordedYear
 from services.reporting.queries.pledge.pledge_queries import last_pledge_year
-from thidua.client.validation import faults_in
 from thidua.clock import local_day
 from thidua.contracts.ballots import Office
 from thidua.contracts.base import next_year
@@ -503,8 +502,8 @@ class YearEditor:
         typed = change.typed.removesuffix(cell.measure or "") or change.typed
         try:
             value = parse_value(cell.kind, typed, cell.options)
-        except ValueError:
-            expected = self.t(*EXPECTED[cell.kind][:2])
+        except ValueError as error:
+            expected = self.t(*explain_unparsable(cell, typed, error)[:2])
             self.state.errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
             return replace(cell, text=change.typed)
         if cell.kind == "share" and value and value.sign == cell.comparison:
@@ -577,11 +576,8 @@ class YearEditor:
         try:
             return kind.model_validate_json(to_json(values, exclude_none=True))
         except ValidationError as error:
-            fault = faults_in(error)[0]
-        self.add_error(
-            cells,
-            self.t(f"Giá trị chưa hợp lệ: {fault.vi}.", f"This value is not valid: {fault.en}."),
-        )
+            for at, advice in explain_invalid(error, values, cells):
+                self.add_error(at, self.t(advice.vi, advice.en))
         return None
 
     def add_error(
