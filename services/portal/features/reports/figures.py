@@ -4,7 +4,7 @@ import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
-from decimal import ROUND_HALF_UP, Decimal
+from decimal import ROUND_CEILING, ROUND_FLOOR, ROUND_HALF_UP, Decimal
 from typing import Final
 
 from services.portal.core.rendering.formatting import NOTHING
@@ -64,6 +64,22 @@ class ReportedFigure:
             return None
         total = sum(values, Decimal(0))
         return (total / len(values)).quantize(_HUNDREDTH, ROUND_HALF_UP) if self.is_rate else total
+
+    @property
+    def overall(self) -> Decimal | None:
+        """The whole cluster's value this year. A mean that misses the target is not rounded onto it."""
+        shown = self.sum_or_mean(self.values.values())
+        if (
+            shown is None
+            or self.target is None
+            or not self.is_rate
+            or shown != Decimal(self.target.value)
+        ):
+            return shown
+        mean = sum(self.values.values(), Decimal(0)) / len(self.values)
+        return mean.quantize(
+            _HUNDREDTH, ROUND_FLOOR if self.target.sense == "at-least" else ROUND_CEILING
+        )
 
     @property
     def year_on_year_change(self) -> Decimal | None:
@@ -153,9 +169,7 @@ def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Blo
                 f"{number}",
                 _figure_heading(figure),
                 data.format_target(target) if target else NOTHING,
-                _format_number(data, figure.sum_or_mean(figure.values.values()))
-                if figure.values
-                else NOTHING,
+                _format_number(data, figure.overall) if figure.values else NOTHING,
                 *(comparison if compares else ()),
                 _share_on_target(data, figure),
             )
@@ -211,7 +225,7 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
             )
         )
     overall = (
-        _format_number(data, figure.sum_or_mean(figure.values.values())),
+        _format_number(data, figure.overall),
         figure.sum_or_mean(figure.previous.values()),
     )
     if figure.has_total:
