@@ -19,7 +19,8 @@ from services.ballots.page.setup import (
     VoteStatus,
 )
 from thidua.clock import local_day
-from thidua.deciding.registry import Frame, Key, Registry, name_on, regulation_in_force
+from thidua.deciding.namesakes import distinct_name
+from thidua.deciding.registry import Frame, Key, Registry, regulation_in_force
 from thidua.deciding.state import Folded, registry_of
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import trustees_of
@@ -212,7 +213,7 @@ def _unit_name(registry: Registry, unit: str, day: date) -> str:
     # A unit that was registered by mistake may have been withdrawn after the roll was fixed.
     if unit not in registry.units:
         return unit
-    return name_on(registry.units[unit].names, day).name_vi
+    return distinct_name(registry, unit, day).name_vi
 
 
 def _active_signing_keys(registry: Registry, unit: str) -> list[Key]:

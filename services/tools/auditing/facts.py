@@ -20,7 +20,8 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import OF_FRAMES, evolve_registry
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import recorded_event
-from thidua.deciding.registry import Frame, Name, Registry, name_on, regulation_in_force
+from thidua.deciding.namesakes import distinct_name
+from thidua.deciding.registry import Frame, Name, Registry, regulation_in_force
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
 from thidua.words.terms import Terms
@@ -137,7 +138,7 @@ class CycleEvents:
         """Return a unit's name on ``day``, or ``None`` if the registry does not have the unit."""
         if unit not in self.registry.units:
             return None
-        return name_on(self.registry.units[unit].names, self.day or self._last_day)
+        return distinct_name(self.registry, unit, self.day or self._last_day)
 
     def on_day(self, day: date) -> CycleEvents:
         """Return the same events with the names of *day*, which the paper of that day's act has too."""

@@ -15,6 +15,7 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import evolve_frame, evolve_registry
 from thidua.deciding.frozen import replace
+from thidua.deciding.namesakes import tell_apart
 from thidua.deciding.registry import Frame, Name, Registry, Unit, name_on, nearest_day_of_year
 
 _NO_TIME: Final = datetime.fromtimestamp(0, UTC)
@@ -83,11 +84,13 @@ class ReplayedYear:
         cluster = self.frame.cluster
         today = max(self._days, default=date.max)
         members = registry.members(cluster, nearest_day_of_year(registry, self.frame, today))
-        return {
-            one.unit: name_on(registry.units[one.unit].names, today)
-            for one in registry.memberships
-            if one.cluster == cluster and one.unit in members
-        }
+        return tell_apart(
+            {
+                one.unit: name_on(registry.units[one.unit].names, today)
+                for one in registry.memberships
+                if one.cluster == cluster and one.unit in members
+            }
+        )
 
     def pledge(self) -> tuple[p.PledgeDraftedV3 | None, dict[str, Decimal]]:
         """Return the pledge in force, and the values to which its targets were revised."""

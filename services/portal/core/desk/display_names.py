@@ -41,6 +41,7 @@ from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
+from thidua.deciding.namesakes import tell_apart
 from thidua.deciding.registry import Frame, name_on, regulation_in_force
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
@@ -160,11 +161,16 @@ class DisplayNames:
         if self.cycle is not None:
             return self._unit_names(self.ledger.members(self.cycle, self.naming_day))
         # The registry is in memory, and can hold a thousand units.
-        english, latest = self.formatter.english, {}
-        for code, unit in sorted(registry.units.items()):
-            name = name_on(unit.names, self.naming_day)
-            latest[code] = (english and name.name_en) or name.short_vi
-        return sorted_by_name(latest)
+        names = tell_apart(
+            {
+                code: name_on(unit.names, self.naming_day)
+                for code, unit in sorted(registry.units.items())
+            }
+        )
+        english = self.formatter.english
+        return sorted_by_name(
+            {code: (english and name.name_en) or name.short_vi for code, name in names.items()}
+        )
 
     def _unit_names(self, codes: Iterable[str]) -> dict[str, str]:
         return sorted_by_name({code: self.formatter.name(code) for code in sorted(codes)})

@@ -21,7 +21,7 @@ from thidua.clock import format_instant, local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import HonourRulesSetV2
-from thidua.deciding.registry import name_on
+from thidua.deciding.namesakes import distinct_name
 from thidua.words.events import event_name
 from thidua.words.years import joint_span
 lazy from services.portal.core.forms.form_parsing import FormInput
@@ -226,7 +226,7 @@ class _NameLookup:
             return
         if vocabulary in {"unit", "tied"} and code in registry.units:
             # The read models do not know the units that the batch itself registers.
-            name = name_on(registry.units[code].names, local_day(self._plan.at)).short_vi
+            name = distinct_name(registry, code, local_day(self._plan.at)).short_vi
         else:
             names = DisplayNames(
                 self._plan.ledger, self._request.read, formatter, subject, self._plan.at

@@ -19,6 +19,7 @@ from services.portal.features.registry.registry_tables import (
 )
 from thidua.clock import local_day
 from thidua.deciding.key_offices import units_of_office
+from thidua.deciding.namesakes import distinct_name
 from thidua.deciding.registry import name_on
 lazy from services.portal.core.history_cache import ReadModelProvider
 lazy from services.portal.core.ledger.ledger import LiveLedger
@@ -86,6 +87,7 @@ class _RegistryPages(DeskPages):
                 now=request.now,
                 today=today,
                 name_on=name_on,
+                distinct_name=distinct_name,
                 registry=registry,
                 office_units=units_of_office(registry, registry.units)
                 if section == "don-vi"

@@ -6,6 +6,7 @@ from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.reporting.projections.log.corrections import item_events, recorded_item_key
 from thidua.contracts import units as u
+from thidua.deciding.namesakes import distinct_name
 from thidua.deciding.registry import Name, name_on
 
 
@@ -18,7 +19,8 @@ class NameCells:
 
     def __init__(self, year: YearEditor, unit: str) -> None:
         names = year.registry.units[unit].names
-        name = name_on(names, min(year.today, year.date_range[1]))
+        day = min(year.today, year.date_range[1])
+        name = name_on(names, day)
         lock = year.lock_reason(AUTHORITY)
         if not lock and unit not in year.registry.directly_registered_units:
             lock = year.t(
@@ -26,7 +28,8 @@ class NameCells:
                 "Only the authority that registered this unit can correct its name.",
             )
         key = f"thanh-vien/{unit}/ten"
-        labels = [f"{name.short_vi}: {label}" for label in name_labels(year)]
+        shown = distinct_name(year.registry, unit, day).short_vi
+        labels = [f"{shown}: {label}" for label in name_labels(year)]
         full = year.cell(key, "line", labels[0], name.name_vi, lock, is_required=True)
         suggested = _shortened_like(name, full.value) if full.is_changed else None
         short = year.cell(

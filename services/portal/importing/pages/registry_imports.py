@@ -28,6 +28,7 @@ from services.reporting.projections.registry.year_kinds import is_among_schools
 from thidua.clock import local_day
 from thidua.contracts import EventData, taken_by, wire_names
 from thidua.contracts import units as u
+from thidua.deciding.namesakes import distinct_name
 from thidua.excel.layout import normalise_words
 from thidua.text import display_date
 from thidua.words.codes import Word
@@ -329,7 +330,9 @@ def _preview_awards(context: ImportContext, account: Account) -> Preview:
 
     rows: list[tuple[str | RecordField, ...]] = [
         (
-            registry.units[award.unit].names[-1].short_vi,
+            distinct_name(
+                registry, award.unit, registry.units[award.unit].names[-1].valid_from
+            ).short_vi,
             *award.fields,
             t("mới", "new") if key in new else t("đã có", "recorded"),
         )

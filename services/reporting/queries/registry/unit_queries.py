@@ -26,6 +26,7 @@ from services.reporting.projections.registry.units import (
     units,
 )
 from thidua.contracts.subject import parse_subject
+from thidua.deciding.namesakes import is_listed_on, tell_apart
 from thidua.deciding.registry import Name, last_day_as_member, name_on
 lazy from services.reporting.engine.rows import Row
 lazy from services.reporting.engine.snapshot import ReadSnapshot
@@ -100,6 +101,8 @@ class UnitNameLookup:
         self._read = read
         self._units: dict[str, list[Name]] = {}
         self._loads = 0
+        self._holders: dict[str, set[str]] = {}
+        """The units that have ever had each short name, as far as that has been looked up."""
         self._places: dict[tuple[str, str], dict[str, int]] = {}
 
     @cached_property
@@ -125,6 +128,7 @@ class UnitNameLookup:
         self._units = {}
         for row in sorted(self._read.values(unit_names, *_NAME_COLUMNS), key=itemgetter(1)):
             self._add(*row)
+            self._holders.setdefault(row[3], set()).add(row[0])
         return list(self._units)
 
     def _add(
@@ -155,9 +159,37 @@ class UnitNameLookup:
         if not names:
             return None
         # Few units were ever renamed, so most pages need no query for the date.
-        if len(names) == 1:
-            return names[0]
-        return name_on(names, day or snapshot_day(self._read))
+        name = name_on(names, day or snapshot_day(self._read)) if names[1:] else names[0]
+        if others := self._holders_of(name.short_vi) - {code}:
+            return self._told_apart(code, others, day or snapshot_day(self._read))
+        return name
+
+    def _holders_of(self, short: str) -> set[str]:
+        if short not in self._holders:
+            loaded = {name.short_vi for names in self._units.values() for name in names}
+            wanted = loaded - self._holders.keys()
+            self._holders |= {text: set() for text in wanted}
+            for unit, text in self._read.values(unit_names, "unit", "short_vi", short_vi=wanted):
+                self._holders.setdefault(text, set()).add(unit)
+        return self._holders[short]
+
+    def _told_apart(self, code: str, others: set[str], day: date) -> Name:
+        """Return a unit's names on *day*, told apart from the *others* that are members of its clusters."""
+        joined: defaultdict[str, set[tuple[str, str]]] = defaultdict(set)
+        for row in self._read.preload(memberships, "unit", {code, *others}):
+            joined[row["unit"]].add((row["authority"], row["cluster"]))
+        peers = {unit for unit in others if joined[unit] & joined[code]}
+        listed = [
+            row["unit"]
+            for row in self._read.preload(units, "unit", peers)
+            if is_listed_on(
+                day,
+                date.fromisoformat(row["valid_from"]),
+                row["ended"] and date.fromisoformat(row["ended"]),
+            )
+        ]
+        self.load(listed)
+        return tell_apart({unit: name_on(self._units[unit], day) for unit in (code, *listed)})[code]
 
     def full_name(self, code: str, day: date | None = None, *, english: bool = False) -> str:
         """Return the full name on *day*, by default the day of the last log entry."""
