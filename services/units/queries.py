@@ -44,6 +44,7 @@ __all__ = [
     "awaits_approval",
     "classes_by_unit",
     "counted_scores",
+    "criteria_in_use",
     "cross_check_plan",
     "cross_check_teams_by_unit",
     "exemptions",
@@ -135,6 +136,11 @@ def counted_scores(state: State, subject: str, unit: str) -> dict[str, Score]:
     return cycle.verified_scores(
         cycle.frame.rulebook.scoring, unit, registry, scoring_version(fold.view(), subject)
     )
+
+
+def criteria_in_use(state: State, subject: str) -> set[str]:
+    """Return the codes of the criteria under which points or protests are recorded."""
+    return unwrap(state).cycle(subject).criteria_in_use()
 
 
 def prescribed_points(

@@ -112,6 +112,16 @@ class Cycle(
             return unit in self.checks and not self.scoring_closed
         return unit in self.sheets or unit in self.checks
 
+    def criteria_in_use(self) -> set[str]:
+        """Return the codes under which a self-score, a score of the cluster, a later decision or a protest is in force."""
+        codes = {code for marks in self.sheets.values() for code in marks}
+        codes.update(
+            score.criterion for unit in self.checks for score in self.assessed_scores(unit)
+        )
+        codes.update(one.criterion for one in self.changes.values() if one.ground != "adjustment")
+        codes.update(one.criterion for one in self.protests.values() if one.criterion)
+        return codes
+
     def was_left_out_as_unregistered(self, unit: str) -> bool:
         """Return whether the latest ranking omits *unit* for want of a registration."""
         ranking = self.ranking

@@ -623,6 +623,10 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Phần chữ của sự kiện chỉ được dùng các ký tự có trong Unicode 17.0.",
             "An event's text may use only the characters of Unicode 17.0.",
         ),
+        Bilingual(
+            "Khi đính chính bảng chấm điểm, không được lấy số của tiêu chí đã có điểm hoặc kiến nghị để đánh cho tiêu chí khác.",
+            "A corrected scoring table cannot give the number of a criterion that has points or a protest to another criterion.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

@@ -390,6 +390,7 @@ class Phrase(PhraseEnum):
     MINIMUM_TOTAL_BELOW_ZERO = "minimum total: below zero", "điểm tối thiểu nhỏ hơn 0"
     TOO_MANY_GROUPS = "more than {n} groups", "nhiều hơn {n} nhóm"
     CRITERION_STANDS_TWICE = "criterion {criterion} stands twice", "tiêu chí {criterion} có hai lần", "criterion {criterion} is listed twice"
+    CRITERION_NUMBER_REASSIGNED = "criterion {criterion} has points, which would count for another criterion: keep each scored criterion's number, or withdraw its points first", "tiêu chí {criterion} đã có điểm, và điểm đó sẽ bị tính cho tiêu chí khác: hãy giữ nguyên số của các tiêu chí đã chấm, hoặc rút điểm đó trước"
     CRITERION_IN_OTHER_GROUP = "criterion {criterion}: {group} is not its group", "tiêu chí {criterion}: mã tiêu chí phải bắt đầu bằng mã nhóm, ví dụ {group}.1", "criterion {criterion}: a code must begin with its group, such as {group}.1"
     CRITERION_FAULT = "criterion {criterion}: {fault}", "tiêu chí {criterion}: {fault}"
     GROUP_NEEDS_CLUSTERS = "a regulation for a group needs both the group's code and its clusters", "quy định cho nhóm cụm phải ghi cả mã nhóm và các cụm"

@@ -38,10 +38,12 @@ from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import regulation_in_force
 from thidua.deciding.rule_versions import (
     OFFICE_PLACES_LIMITED_SINCE,
+    SCORED_CRITERION_KEEPS_NUMBER_SINCE,
     SCORES_FIT_TABLE_AT_CLOSING_SINCE,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.revised_tables import first_reassigned
 lazy from services.units.domain.state import Cycle
 
 _FULL_PERCENT: Final = Decimal(100)
@@ -123,7 +125,8 @@ def _check_existing_scores_remain_valid(
     Refuse a change to the rules that the ranking or the score sheets are based on.
 
     After the first scores, only a correction changes the scoring table. Before judge version 4, all scores
-    must fit the new table at once; from then on, they must fit when scoring is closed.
+    must fit the new table at once; from then on, they must fit when scoring is closed. From version 13,
+    a number under which something is recorded cannot pass to another criterion.
     """
     current, cycle = context.frame.rulebook, context.cycle
     if current is None or not (cycle.sheets or cycle.checks):
@@ -137,6 +140,12 @@ def _check_existing_scores_remain_valid(
         return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.SAME_TABLE_OR_CORRECTION)
     if current.scoring.own_bonus_approval and not data.scoring.own_bonus_approval:
         return state_fault(Phrase.SCORE_SHEETS_STAND, Phrase.APPROVAL_KEPT)
+    if context.version >= SCORED_CRITERION_KEEPS_NUMBER_SINCE and (
+        code := first_reassigned(
+            current.scoring.criteria, data.scoring.criteria, cycle.criteria_in_use()
+        )
+    ):
+        return Refused(Code.RULEBOOK_INVALID, {"fault": Phrase.CRITERION_NUMBER_REASSIGNED(code)})
     if context.version >= SCORES_FIT_TABLE_AT_CLOSING_SINCE:
         return None
     if misfits := [
