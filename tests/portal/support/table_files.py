@@ -175,3 +175,12 @@ FORMATS = {
     "pasted HTML": html,
     "docx": lambda rows: docx(LETTERHEAD, "PHỤ LỤC", rows, SIGNATURES),
 }
+
+
+def workbook_of(sheets):
+    """Return a workbook with the rows of each sheet, by its name. A row may have numbers, and ``None`` for a blank."""
+    tables = (
+        [["" if one is None else str(one) for one in row] for row in rows]
+        for rows in sheets.values()
+    )
+    return xlsx(*tables, names=list(sheets))

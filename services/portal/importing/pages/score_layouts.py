@@ -18,6 +18,7 @@ from services.portal.importing.pages.criteria import (
     OWN_WORDS,
     SECTION,
 )
+from services.portal.importing.pages.other_clusters import sheets_to_set_aside
 from services.portal.importing.pages.outline import (
     CODE,
     GROUP,
@@ -49,17 +50,20 @@ from services.portal.importing.tables.headers import (
     assign_columns,
     has_letters,
     ignored_columns,
+    keywords_of,
     mostly,
 )
 from services.portal.importing.tables.heading_fields import fill_from_headings, offer_heading_fields
+from services.portal.importing.tables.legend import legends_of, letters_of
 from services.portal.importing.tables.numbering import split_number
 from services.portal.importing.tables.prose import is_total
 from services.portal.importing.tables.tables import LEAVE_OUT, Row, Table
-from services.portal.importing.tables.unit_names import UnitMatcher
+from services.portal.importing.tables.unit_names import UnitMatcher, kind_of_unit
 from services.portal.importing.tables.values import parse_periods, unknown_words
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.excel.scanning import MAX_COLUMNS
+from thidua.excel.wording import comparable
 from thidua.words.codes import Word
 lazy from services.portal.importing.tables.captions import Caption
 lazy from thidua.excel.rules import Named
@@ -147,14 +151,14 @@ _SIDE_WORDS: Final = {
     for side, words in ((OWN, f"{OWN_WORDS}, tu cham diem"), (AGREED, AGREED_WORDS))
 }
 _SIDE_LABELS: Final = {
-    "tc": OWN,
     "don vi": OWN,
     "khoi": AGREED,
     "cum": AGREED,
     "kc": AGREED,
-    "td": AGREED,
     "cc": AGREED,
 }
+_AMBIGUOUS: Final = frozenset({"tc", "td"})
+"""The abbreviations that offices use for either side: TC is "tự chấm" or "tỉnh chấm", TĐ "tự đánh giá" or "thẩm định"."""
 _DEDUCTIONS: Final = re.compile(
     r"^(?:bang |tong hop |theo doi )+(?:diem (?:bi )?tru|tru diem|ty le)"
 )
@@ -162,6 +166,10 @@ _NAMES_UNIT: Final = re.compile(r"^(?:tên )?đơn vị ?: ?(?!điểm)\w", re.I
 _VERDICT: Final = re.compile(
     r"(?:tu |de nghi |du kien )?(?:xep loai|khen thuong|danh hieu)(?: thi dua)?|ty le(?: dat)?|(?:diem )?(?:binh quan|trung binh)"
 )
+_LEGEND_MEANING: Final = re.compile(
+    r"(?:diem (?:do )?)?(?:(?:thuong|cong|tru) )?(?:cua (?:\w+ ?){1,2}|(?:\w+ ){1,3}(?:cham|(?P<claim>de nghi)))"
+)
+"""A legend's words that say only whose points a column holds: "phường, xã chấm" or "điểm thưởng của tỉnh"."""
 _WHO_SCORED: Final = Problem(
     "Điểm trong tệp do đơn vị tự chấm hay do Cụm chấm?", "Who gave the scores in the file?"
 )
@@ -189,6 +197,10 @@ _MERGED_SCORE: Final = {
     "o-dau": Word("Chỉ tính cho ô đầu", "It counts only for the first"),
 }
 _SCORE_KEYS: Final = frozenset({OWN, AGREED, _SCORE.key})
+KEYWORDS: Final = frozenset(
+    {*keywords_of(_FIELDS), *_SIDE_LABELS, *", ".join(EXTRA_PHRASES.values()).split(", ")}
+)
+"""The phrases that say what a column holds."""
 
 
 class Sheet(NamedTuple):
@@ -312,14 +324,21 @@ class _UnitHeading(NamedTuple):
 
     levels: Sequence[str]
     names: Sequence[str]
+    beside_names: str = ""
+    """What stands in one cell with the unit's name, as in "Sở Y tế tự chấm"."""
+
+    @property
+    def others(self) -> tuple[str, ...]:
+        return tuple(text for text in self.levels if text not in self.names)
 
     @property
     def rest(self) -> str:
-        return " ".join(text for text in self.levels if text not in self.names)
+        return " ".join(self.others)
 
     @property
     def side(self) -> str | None:
-        return _side_label(self.levels[-1]) or _side_in(" ".join(self.levels))
+        label = _side_label(self.others[-1]) if self.others else None
+        return label or _side_in(f"{self.beside_names} {self.rest}")
 
     @property
     def is_plain(self) -> bool:
@@ -338,6 +357,39 @@ class _UnitHeading(NamedTuple):
             and last not in self.names
             and bool(_DERIVED.search(normalise_words(last)))
         )
+
+
+def _is_left_out(table: Table) -> bool:
+    return table.account.answers.get(table_key(table.grid)) == IGNORE
+
+
+def _columns_of_sides(table: Table, abbreviations: Container[str] = ()) -> list[int]:
+    """Return the columns whose cells say nothing but who scored, perhaps by one of the *abbreviations*."""
+
+    def is_side(text: str) -> bool:
+        letters = letters_of(text)
+        return letters in _AMBIGUOUS or letters in abbreviations or bool(_side_label(text))
+
+    return [column for column, texts in table.texts.items() if all(map(is_side, texts))]
+
+
+def _spell_out(table: Table, headings: Mapping[str, str]) -> None:
+    """Read the abbreviations in a table's header, and in a column that says who scored, as their *headings*."""
+    if not headings:
+        return
+    levels = tuple(
+        tuple(headings.get(letters_of(text), text) for text in texts)
+        for texts in table.header.levels
+    )
+    table.header = table.header._replace(levels=levels)
+    table.rewrite(
+        {
+            (row, column): headings[letters]
+            for column in _columns_of_sides(table, headings)
+            for row in range(table.header.end, len(table.grid.rows))
+            if (letters := letters_of(table.grid.cell_text(row, column))) in headings
+        }
+    )
 
 
 def _forget(table: Table, keys: Container[str]) -> None:
@@ -451,19 +503,28 @@ class ScoreLayouts:
     """The finder of score sheets in an upload. A sheet that names no unit belongs to *signer*, if there is one."""
 
     def __init__(self, account: Account, units: Sequence[Named], signer: str | None) -> None:
-        self._account, self._matcher, self._signer = account, UnitMatcher(units), signer
+        self._account = account
+        self._matcher = UnitMatcher(units, KEYWORDS)
+        self._signer = signer
+        self._title_words: dict[Table, list[str]] = {}
+        self._kinds = {kind_of_unit(text) for unit in units for text in (unit.name, unit.full)}
         self._names = {unit.code: Word(unit.name, unit.name) for unit in units}
         self._written = {normalise_words(text) for unit in units for text in (unit.name, unit.full)}
         by_unit = (
             ColumnSpec(
-                f"{side}/{code}",
-                Word(f"{name.vi}: {label.vi}", f"{name.en}: {label.en}"),
-                is_numeric=False,
+                f"{spec.key}/{code}",
+                Word(f"{name.vi}: {spec.label.vi}", f"{name.en}: {spec.label.en}"),
+                is_decisive=spec in _EXTRA_COLUMNS,
             )
             for code, name in self._names.items()
-            for side, label in SIDES.items()
+            for spec in (*_SIDE_COLUMNS, *_EXTRA_COLUMNS)
         )
-        self.tables = find_tables(account, (*_FIELDS, *by_unit), self._refine, harmless=_HARMLESS)
+        aside = sheets_to_set_aside(account.grids, self._matcher, len(units), KEYWORDS)
+        self.tables = find_tables(
+            account, (*_FIELDS, *by_unit), self._refine, harmless=_HARMLESS, aside=aside
+        )
+        # A table gets the letterhead of its file only after it is refined.
+        self._title_words.clear()
         for table in self.tables:
             split_columns(table)
         fill_from_headings(self.tables, of_heading=self._field_of_heading, is_outline=True)
@@ -478,6 +539,7 @@ class ScoreLayouts:
     def _refine(self, table: Table) -> None:
         """Settle whose scores each column holds, whether the units head columns or rows."""
         settle_group_column(table)
+        _spell_out(table, self._read_legend(table))
         named = {
             column: unit
             for column, levels in enumerate(table.header.levels)
@@ -485,6 +547,7 @@ class ScoreLayouts:
         }
         named |= self._ask_about_strangers(table, named)
         table.owners = named
+        _spell_out(table, self._ask_about_abbreviations(table))
         for column, values in table.texts.items():
             if all(map(_side_label, values)) and column not in named:
                 table.meanings[column] = _SIDE.key
@@ -502,6 +565,65 @@ class ScoreLayouts:
             table.lacks_scores = {*_SCORE_KEYS, _ACROSS.key}.isdisjoint(table.meanings.values())
         self._suggest_units(table)
 
+    def _read_legend(self, table: Table) -> dict[str, str]:
+        """Return the usual heading for each abbreviation that the sheet explains, and mark a legend that says no more as used."""
+        legends = list(legends_of(table))
+        meanings = [entry.meaning for legend in legends for entry in legend.entries]
+        has_own = any(self._scorer_in(text) == OWN for text in meanings)
+        headings: dict[str, set[str]] = {}
+        for legend in legends:
+            is_understood = legend.is_only_entries
+            for abbreviations, meaning in legend.entries:
+                heading = self._usual_heading(meaning, has_own=has_own)
+                is_understood &= bool(heading)
+                for letters in abbreviations:
+                    headings.setdefault(letters, set()).add(heading)
+            if is_understood:
+                self._account.use(legend.cell)
+        return {
+            letters: min(found)
+            for letters, found in headings.items()
+            if len(found) == 1 and all(found)
+        }
+
+    def _scorer_in(self, meaning: str) -> str | None:
+        """Return the side that a legend's words name. In a cluster of communes, "xã chấm" is a self-score."""
+        words = comparable(meaning).split()
+        return _side_in(meaning) or (None if self._kinds.isdisjoint(words) else OWN)
+
+    def _usual_heading(self, meaning: str, *, has_own: bool) -> str:
+        """Return the heading that a legend's words amount to, or nothing. If it *has_own* scores, another office gives the agreed ones."""
+        kind = _extra_in([meaning])
+        match = _LEGEND_MEANING.fullmatch(normalise_words(meaning))
+        side = _side_label(meaning)
+        if match and not side:
+            side = self._scorer_in(meaning) or (AGREED if has_own and not match["claim"] else None)
+        if side is None:
+            return ""
+        return f"{EXTRAS[kind].vi} – {SIDES[side].vi}" if kind else SIDES[side].vi
+
+    def _ask_about_abbreviations(self, table: Table) -> dict[str, str]:
+        """Ask who scored, once for each ambiguous abbreviation. Under a unit's name, it is a question about those columns."""
+        cells = [
+            table.heading(column)._replace(text=levels[-1])
+            for column, levels in enumerate(table.header.levels)
+            if levels[1:] and not table.owners
+        ]
+        for column in _columns_of_sides(table):
+            rows = range(table.header.end, len(table.grid.rows))
+            cells += (table.grid.cell(row, column) for row in rows)
+        headings = {}
+        for cell in cells:
+            letters = letters_of(cell.text)
+            if letters in _AMBIGUOUS and not _is_left_out(table):
+                problem = cell.problem(
+                    f"“{cell.text}” là điểm do ai chấm?",
+                    f"Who gave the scores marked “{cell.text}”?",
+                )
+                side = self._account.ask(problem, SIDES, f"hoi/{digest(letters)}", "")
+                headings[letters] = SIDES[side or OWN].vi
+        return headings
+
     def _suggest_units(self, table: Table) -> None:
         for column in table.texts.keys() - table.meanings.keys():
             unit = self._matcher.short_forms.likeliest(table.heading(column).text)
@@ -510,6 +632,15 @@ class ScoreLayouts:
 
     def _settle_unit_columns(self, table: Table) -> None:
         _forget(table, {*_SCORE_KEYS, _UNIT.key})
+        for column, key in list(table.meanings.items()):
+            # Beside the units' columns, figures under a member's name may be its scores, whatever else the name means.
+            if (
+                key not in {CODE.key, MAXIMUM.key, IGNORE}
+                and column not in table.owners
+                and mostly(NUMERIC, table.texts.get(column, ()))
+                and self._matcher.names_like_keywords(table.heading(column).text)
+            ):
+                del table.meanings[column]
         table.variant = self._default_side(table, is_single=len(set(table.owners.values())) == 1)
         table.has_unit_columns = True
         taken: dict[str, str] = {}
@@ -534,15 +665,19 @@ class ScoreLayouts:
             return
         if heading.is_plain and not side:
             side = self._side_of_plain_columns(table, table.variant)
-        if table.meanings.get(column) in {NOTE.key, MAXIMUM.key}:
+        held = table.meanings.pop(column, None)
+        # The meaning stands only if it does not come from a word of the unit's name.
+        if (
+            held in {NOTE.key, MAXIMUM.key}
+            and heading.others
+            and assign_columns([heading.others], [table.fields[held]])
+        ):
+            table.meanings[column] = held
             return
-        table.meanings.pop(column, None)
         key = f"{side}/{unit}"
         if kind := _extra_in([heading.rest]):
             side = side or self._side_of_plain_columns(table, table.variant)
             key = f"{kind}:{side}/{unit}"
-            label = table.heading(column).text
-            table.fields = {**table.fields, key: ColumnSpec(key, Word(label, label))}
             table.understood[column] += f", {EXTRA_PHRASES[kind]}"
         if side and key not in taken:
             table.meanings[column] = key
@@ -550,21 +685,36 @@ class ScoreLayouts:
             self._note_unit(heading.names[0], unit)
 
     def _unit_heading(self, levels: Sequence[str]) -> _UnitHeading:
-        names = [text for text in levels if self._unit_in_heading([text])]
-        return _UnitHeading(levels, names or levels[-2:-1])
+        unit = self._unit_in_heading(levels)
+        names = [
+            text
+            for depth, text in enumerate(levels)
+            if unit
+            and self._unit_in_heading([text]) == unit
+            and not (depth and letters_of(text) in _AMBIGUOUS)
+        ]
+        beside = (
+            self._matcher.without_names(text) for text in names if not self._matcher.whole(text)
+        )
+        return _UnitHeading(levels, names or levels[-2:-1], " ".join(beside))
 
     def _ask_about_strangers(self, table: Table, named: Mapping[int, str]) -> dict[int, str]:
         """Return the unit of the columns that say who scored below an unknown name, asking once for each name."""
         found: dict[int, str] = {}
+        below = {text for column in named for text in table.header.levels[column][1:][-1:]}
         strangers = {
             column: levels[-2]
             for column, levels in enumerate(table.header.levels)
             if column not in named
             and levels[1:]
-            and _side_label(levels[-1])
+            and (
+                _side_label(levels[-1])
+                or letters_of(levels[-1]) in _AMBIGUOUS
+                or levels[-1] in below
+            )
             and unknown_words(parse_periods(levels[-2]).rest, _HARMLESS, *EXTRA_PHRASES.values())
         }
-        if named or len(set(strangers.values())) > 1:
+        if (named or len(set(strangers.values())) > 1) and not _is_left_out(table):
             for column, name in strangers.items():
                 unit = self._unit_called(name, table.heading(column), set(named.values()))
                 table.meanings[column] = IGNORE
@@ -612,39 +762,54 @@ class ScoreLayouts:
 
     def _unit_in_heading(self, levels: Sequence[str]) -> str | None:
         for text in levels:
-            words = normalise_words(text)
-            for pattern in _SIDE_WORDS.values():
-                words = pattern.sub("", words)
-            if (
-                unit := self._matcher.whole(text)
-                or self._matcher.whole(words)
-                or self._matcher.whole(_without_side(text))
-            ):
+            if unit := self._matcher.whole(text) or self._matcher.whole(_without_side(text)):
                 return unit
+            named = self._matcher.within([text])
+            if len(named) == 1 and _side_label(self._matcher.without_names(text)):
+                return named.pop()
         return None
 
-    @staticmethod
-    def _default_side(table: Table, *, is_single: bool) -> str:
-        titles = [*(cell.text for cell in table.titles), table.grid.name]
+    def _titles(self, table: Table, *further: str) -> list[str]:
+        """Return the words of a table's titles and name, without legends and the units' names."""
+        if table not in self._title_words:
+            legends = {one.cell.position for one in legends_of(table) if one.is_only_entries}
+            texts = (cell.text for cell in table.titles if cell.position not in legends)
+            self._title_words[table] = list(
+                map(self._matcher.without_names, (*texts, table.grid.name))
+            )
+        return [*self._title_words[table], *map(self._matcher.without_names, further)]
+
+    def _is_side_open(self, titles: Sequence[str]) -> bool:
+        """Return whether a title names both sides, or names one by words that may be a unit's name."""
+        return any(
+            all(pattern.search(normalise_words(text)) for pattern in _SIDE_WORDS.values())
+            or any(map(_side_in, self._matcher.names_like_keywords(text)))
+            for text in titles
+        )
+
+    def _default_side(self, table: Table, *, is_single: bool) -> str:
+        titles = self._titles(table)
         is_own = is_single and not any("bang tong hop" in normalise_words(text) for text in titles)
         return next(filter(None, map(_side_in, titles)), OWN if is_own else AGREED)
 
     def _side_of_plain_columns(self, table: Table, default: str) -> str:
         """Return *default*, which the user can change if no title gives it; ask if a title names both sides."""
-        titles = (normalise_words(cell.text) for cell in table.titles)
-        is_open = any(
-            all(pattern.search(words) for pattern in _SIDE_WORDS.values()) for words in titles
-        )
-        if is_open:
+        titles = self._titles(table)
+        if self._is_side_open(titles):
             return self._account.ask(_WHO_SCORED, SIDES, guess=default) or default
-        is_stated = any(map(_side_in, (*(cell.text for cell in table.titles), table.grid.name)))
+        is_stated = any(map(_side_in, titles))
         return default if is_stated else self._account.assume(_NOBODY_SCORED, SIDES, default)
 
     def _side_of_sheet(self, table: Table) -> str:
         """Return who gave the scores in one unit's sheet; ask if neither the titles nor the signer tell."""
-        titles = [*(cell.text for cell in table.titles), table.grid.name, table.grid.file]
+        titles = self._titles(table, table.grid.file)
         sides = set(filter(None, map(_side_in, titles)))
-        if len(sides) == 1 or (self._signer and not sides):
+        is_name = any(
+            _side_in(phrase)
+            for text in titles
+            for phrase in self._matcher.names_like_keywords(text)
+        )
+        if not is_name and (len(sides) == 1 or (self._signer and not sides)):
             return sides.pop() if sides else self._account.assume(_NOBODY_SCORED, SIDES, OWN)
         return self._account.ask(_WHO_SCORED, SIDES, table_key(table.grid, "ai-cham")) or OWN
 
@@ -878,7 +1043,7 @@ class ScoreLayouts:
                 body.append(row)
                 sections[row] = section
             elif row.is_heading:
-                section = _side_in(label) or section
+                section = _side_in(self._matcher.without_names(label)) or section
                 row.use_as_heading()
             elif normalise_words(label) in MAXIMUM.headings.split(", ") or not (label or body):
                 maxima = row

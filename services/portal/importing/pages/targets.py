@@ -24,6 +24,7 @@ from services.portal.importing.tables.headers import (
     ColumnSpec,
     assign_columns,
     ignored_columns,
+    keywords_of,
 )
 from services.portal.importing.tables.heading_fields import fill_from_headings, offer_heading_fields
 from services.portal.importing.tables.numbering import split_number
@@ -130,7 +131,7 @@ _FIGURE_DIGITS: Final = 15
 
 def find_target_tables(account: Account, units: Sequence[Named]) -> list[Table]:
     """Return the tables of an upload that hold targets, with the columns that name or belong to one of *units*."""
-    matcher = UnitMatcher(units)
+    matcher = UnitMatcher(units, keywords_of(FIELDS))
     by_unit = [
         ColumnSpec(
             f"{VALUE.key}/{unit.code}",

@@ -68,9 +68,9 @@ NAME: Final = ColumnSpec(
     "name",
     Word("Tên đơn vị", "Unit"),
     "ten don vi, don vi, ten co quan don vi, co quan don vi, don vi thanh vien, thanh vien, ten co quan, co quan, "
-    "ten truong, truong, ten tap the, tap the, ten, unit, name",
+    "ten xa phuong, ten truong, truong, ten tap the, tap the, ten, unit, name",
     required=True,
-    unlike="ma, viet tat, so luong, so don vi, loai, truong don vi, cum truong, cum pho, khoi truong, khoi pho",
+    unlike="ma, viet tat, tu nhan, so luong, so don vi, loai, truong don vi, cum truong, cum pho, khoi truong, khoi pho",
     is_main=True,
     harmless="danh sach, tham gia, truc thuoc, thuoc, doanh nghiep, dia phuong, to chuc, xa, phuong, so, ban, nganh, gom, duoc khen thuong, duoc khen, duoc tang, ca nhan, ho gia dinh",
 )
@@ -295,11 +295,14 @@ def derive_code(name: str, taken: Container[str]) -> str:
     """
     Return an unused unit code built from the words of a name.
 
-    Leading words are shortened to initials until the code is short enough.
+    The last two words, which usually name the place, are written out. Those before them become initials unless they are one
+    short word, such as "Xã", so that names of one form get codes of one form. A code that is still too long is shortened further.
     """
     words = normalise_words(name).upper().split() or ["DV"]
     stem = ""
-    for shortened in range(len(words) + 1):
+    leading = words[:-2]
+    is_short = len("-".join(leading)) <= len("BAN")
+    for shortened in range(0 if is_short else len(leading), len(words) + 1):
         initials = "".join(word if word.isdecimal() else word[0] for word in words[:shortened])
         stem = "-".join(filter(None, (initials, *words[shortened:])))
         if len(stem) <= _MAX_CODE:
@@ -1089,7 +1092,7 @@ class _UnitListReader:
         known = (
             earlier[0].code
             if earlier
-            else self._registered_code(cell, code_cell._replace(text=given), short)
+            else self._registered_code(cell, code_cell._replace(text=given))
         )
         code = known or given or derive_code(short, self.reserved)
         if given and given != code_cell.text:
@@ -1117,7 +1120,7 @@ class _UnitListReader:
             )
         )
 
-    def _registered_code(self, cell: Cell, code_cell: Cell, short: str) -> str:
+    def _registered_code(self, cell: Cell, code_cell: Cell) -> str:
         """Return the code of the registered unit that a row is about, if there is one."""
         units, code = self._registry.units, code_cell.text
         named = self._directory.find_codes_by_name(cell.text)
@@ -1138,13 +1141,13 @@ class _UnitListReader:
                 )
             )
         # The same code suggests the same unit, and so does a name that differs only in its marks.
-        likely = (
-            code if code in units else next(iter(named), "" if code else derive_code(short, ()))
+        alike = (
+            unit.code
+            for unit in units.values()
+            if not code and normalise_words(unit.names[-1].name_vi) == normalise_words(cell.text)
         )
-        if likely not in units or (
-            not code
-            and normalise_words(units[likely].names[-1].name_vi) != normalise_words(cell.text)
-        ):
+        likely = code if code in units else next(iter(named), "") or next(alike, "")
+        if likely not in units:
             return ""
         holder = units[likely].names[-1].name_vi
         problem = (code_cell if code else cell).problem(

@@ -25,6 +25,7 @@ from thidua.words.codes import Word
 
 _INSTRUCTIONS: Final = Word("Hướng dẫn điền mẫu", "A template's instructions")
 _HIDDEN_SHEET: Final = Word("Trang tính bị ẩn", "A hidden sheet")
+_NOT_CHOSEN: Final = Word("Chưa chọn", "Not chosen yet")
 _REPEATED: Final = Word("Lặp lại bảng trước", "Repeats an earlier table")
 
 
@@ -36,6 +37,7 @@ def find_tables(
     is_part: Callable[[Table], bool] = lambda _: False,
     harmless: str = "",
     is_list: bool = False,
+    aside: Mapping[int, Word | Problem] = frozendict(),
 ) -> list[Table]:
     """
     Return the tables that hold the fields *specs*, and account for all else in the upload.
@@ -43,8 +45,9 @@ def find_tables(
     *refine* may change a table's ``meanings`` before the user's answers apply. A table that *is_part* of
     one list is read unasked only if it continues those before it. Any heading may have the *harmless* phrases. In a table that
     *is_list*, the next ordinal number makes a row an item. The result is empty while a required column is unknown.
+    The grids whose numbers are in *aside* are left out for the given reason, or asked about, before anything in them is.
     """
-    candidates = _candidates(account, specs, refine)
+    candidates = _candidates(account, specs, refine, aside)
     usual = _usual_tables(account, candidates)
     for table in candidates:
         table.harmless = harmless
@@ -76,7 +79,10 @@ def _skip(table: Table, reason: Word) -> None:
 
 
 def _candidates(
-    account: Account, specs: Sequence[ColumnSpec], refine: Callable[[Table], None]
+    account: Account,
+    specs: Sequence[ColumnSpec],
+    refine: Callable[[Table], None],
+    aside: Mapping[int, Word | Problem],
 ) -> list[Table]:
     """Return the grids that are tables, and set aside those that are only text."""
     fields = {spec.key: spec for spec in specs}
@@ -86,6 +92,9 @@ def _candidates(
         table = _find_table(account, grid, fields, candidates[-1] if candidates else None)
         if grid.is_hidden and not (is_guide(grid) or account.reads_hidden_sheet(grid)):
             _skip(table, _HIDDEN_SHEET)
+            continue
+        if grid.number in aside and (reason := _reason_to_set_aside(table, aside[grid.number])):
+            _skip(table, reason)
             continue
         refine(table)
         table.apply_answers()
@@ -101,6 +110,17 @@ def _candidates(
                 link_parts(table, candidates[-1])
             candidates.append(table)
     return candidates
+
+
+def _reason_to_set_aside(table: Table, cause: Word | Problem) -> Word | None:
+    """Return why a table is not read, or ``None`` if the user wants it all the same."""
+    key = table_key(table.grid)
+    if (answer := table.account.answers.get(key)) in TABLE_CHOICES:
+        return BY_USER if answer == IGNORE else None
+    if isinstance(cause, Word):
+        return cause
+    table.account.ask(cause, TABLE_CHOICES, key, "")
+    return _NOT_CHOSEN
 
 
 def _usual_tables(account: Account, candidates: Sequence[Table]) -> list[Table]:
@@ -191,7 +211,7 @@ def _reason_to_skip(table: Table, usual: Sequence[Table], *, is_part: bool) -> W
     if table is not usual[0] and _content(table) == _content(usual[0]):
         return _REPEATED
     account.ask(problem, TABLE_CHOICES, key, "")
-    return Word("Chưa chọn", "Not chosen yet")
+    return _NOT_CHOSEN
 
 
 def _content(table: Table) -> list[object]:

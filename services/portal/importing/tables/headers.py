@@ -1,7 +1,7 @@
 """The header of a table: its rows, and the field that each column's heading names."""
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import lru_cache
 from typing import Final, NamedTuple
 
@@ -62,6 +62,11 @@ def ignored_columns(key: str, label: Word, headings: str, identity: str = "") ->
     """Return the specification of columns that are known, and not needed."""
     headings = ", ".join(filter(None, (identity, headings)))
     return ColumnSpec(key, label, headings, repeats=True, is_ignored=True, identity=identity)
+
+
+def keywords_of(specs: Iterable[ColumnSpec]) -> set[str]:
+    """Return the usual headings of some fields."""
+    return {phrase for spec in specs for phrase in spec.headings.split(", ") if phrase}
 
 
 def _may_be_number(text: str) -> bool:

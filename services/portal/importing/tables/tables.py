@@ -226,6 +226,8 @@ class Table:
     """The phrases of a column's headings that the reader has used, besides those of its field."""
     owners: dict[int, str] = field(default_factory=dict)
     """The unit that a column's heading names. The unit's own fields have keys such as ``score/UNIT``."""
+    chosen: set[str] = field(default_factory=set)
+    """The fields that the user has given to columns."""
     likely_meanings: dict[int, str] = field(default_factory=dict)
     """The field of the unit whose name is most like a column's heading, where none is the same."""
     repeated: dict[tuple[int, int, int], str] = field(default_factory=dict)
@@ -597,13 +599,23 @@ class Table:
         added = dict(self.grid.added)
         for column in range(len(self.header.levels)):
             key = added.get(column) or answers.get(self.column_key(column), "")
-            if key in self.fields and not self.fields[key].repeats:
-                # The column that had this meaning is then in doubt.
-                self.meanings = {
-                    other: held for other, held in self.meanings.items() if held != key
-                }
             if key in self.fields or key == IGNORE:
-                self.meanings[column] = key
+                self._give_meaning(column, key)
+
+    def _give_meaning(self, column: int, key: str) -> list[int]:
+        """Apply the user's answer to a column, for the unit that heads it. Return the columns that lose this meaning."""
+        own = f"{key}/{self.owners.get(column)}"
+        key = own if own in self.fields else key
+        rivals = []
+        if key in self.fields and not self.fields[key].repeats:
+            self.chosen.add(key)
+            rivals = [
+                other for other, held in self.meanings.items() if held == key and other != column
+            ]
+        for other in rivals:
+            del self.meanings[other]
+        self.meanings[column] = key
+        return rivals
 
     def _doubt_misfits(self) -> None:
         """Doubt each meaning that most of its column's texts contradict, as when the headings are one column off."""
@@ -670,9 +682,12 @@ class Table:
             ):
                 continue
             words = normalise_words(unknown := self._unknown_in_heading(column)) or unknown
+            if not (words or key) and column in self.owners and self.header.levels[column][1:]:
+                words = normalise_words(self.header.levels[column][-1])
             if words or not key:
                 is_shared = words and not self.account.answers.get(self.column_key(column))
                 causes.setdefault((bool(key), words) if is_shared else column, []).append(column)
+        displaced: set[int] = set()
         for cause, columns in causes.items():
             first, is_known = columns[0], columns[0] in self.meanings
             options = self._column_options(columns)
@@ -684,11 +699,12 @@ class Table:
             for column in columns:
                 problem = self._column_problem(cells[column], taken)
                 answer = self.account.ask(problem, options, key, self._guess(first, options))
-                own = f"{answer}/{self.owners.get(column)}"
                 if answer and answer != YES:
-                    self.meanings[column] = own if own in self.fields else answer
+                    displaced.update(self._give_meaning(column, answer))
                 elif not is_known:
                     self.unclear.add(column)
+        if displaced:
+            self._ask_about_columns({column: cells[column] for column in displaced & cells.keys()})
 
     def _guess(self, column: int, options: Mapping[str, Word]) -> str:
         """Return the meaning to fill in for a column in doubt. Only the user leaves out points or a recognised field."""
@@ -731,7 +747,11 @@ class Table:
     def _column_options(self, columns: Sequence[int]) -> dict[str, Word]:
         """Return every meaning that all of *columns* can have, the likely ones first."""
         first, taken = columns[0], set(self.meanings.values())
-        heading, held = self.heading(first).text, self.meanings.get(first)
+        held = self.meanings.get(first)
+        # A unit's name says nothing about the kind of its figures.
+        heading = (
+            self._unknown_in_heading(first) if first in self.owners else self.heading(first).text
+        )
         is_numeric = mostly(NUMERIC, self.texts.get(first, ()))
 
         def likelihood(key: str) -> float:
@@ -741,7 +761,8 @@ class Table:
             if key == held or (key in taken and not spec.repeats):
                 return 3 if key == held else -2
             if "/" in key and not spec.headings and not spec.repeats:
-                is_wanted = is_numeric and (self.has_unit_columns or self.lacks_scores)
+                has_room = self.has_unit_columns or self.lacks_scores
+                is_wanted = is_numeric and has_room and not spec.is_decisive
                 is_own = key.endswith(f"/{self.owners.get(first)}")
                 return 0.5 + is_own + key.startswith(self.variant) / 4 if is_wanted else -1
             return likeness(heading, spec) - (is_numeric and spec.is_main)
@@ -751,15 +772,14 @@ class Table:
         if not columns[1:]:
             return options
         owners = [self.owners.get(column) for column in columns]
+        # Only an earlier answer rules a meaning out. A column that has it by a guess is asked about next.
+        free = self.fields.keys() - self.chosen
         shared = {
             key: label
             for key, label in options.items()
             if key == IGNORE
             or self.fields[key].repeats
-            or (
-                len(set(owners)) == len(owners)
-                and all(f"{key}/{one}" in self.fields.keys() - taken for one in owners)
-            )
+            or (len(set(owners)) == len(owners) and all(f"{key}/{one}" in free for one in owners))
         }
         accept = Word("Các chữ đó không đổi nghĩa của cột", "Those words change nothing")
         return ({YES: accept} if held else {}) | shared

@@ -1,8 +1,9 @@
 """The recognition of a unit in a file's name or title, where offices write it in full, in short or by initials."""
 
 import re
+import unicodedata
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from difflib import SequenceMatcher
 from itertools import accumulate, takewhile
 from operator import eq
@@ -10,7 +11,7 @@ from string import digits
 from typing import Final
 
 from thidua.excel.layout import normalise_words
-from thidua.excel.wording import comparable_unit
+from thidua.excel.wording import comparable, comparable_unit
 lazy from thidua.excel.rules import Named
 
 _ADDRESSEE: Final = re.compile(
@@ -44,6 +45,7 @@ _USUAL: Final = {
     "Cty": "Công ty",
 }
 _MAX_WORDS: Final = 30
+_WORD: Final = re.compile(r"[^\W_]+")
 # What a short form may omit of a name: at its start, between two words, and at its end.
 _START: Final = r"(?:(?:truong|uy ban nhan dan) )?"
 _GAP: Final = r" (?:(?:va|khu vuc|tinh|thanh pho|huyen) )?"
@@ -67,10 +69,22 @@ def _word_or_initials(token: str, text: str) -> str:
     return f"(?:{word}|{'[a-z]* (?:va )?'.join(word)}[a-z]*)"
 
 
+def kind_of_unit(name: str) -> str:
+    """Return the word with which a name says what the unit is, such as ``xã`` for *UBND xã An Bình*."""
+    words = comparable(re.sub("^Ủy ban nhân dân ", "", written_out(name))).split()
+    return words[0] if words[1:] else ""
+
+
+def _has_diacritics(text: str) -> bool:
+    return any(
+        letter.isalpha() and not letter.isascii() for letter in unicodedata.normalize("NFC", text)
+    )
+
+
 class ShortForms:
     """The names of some units, which a text may shorten by initials and by omitting words such as "khu vực"."""
 
-    def __init__(self, names: Mapping[str, Iterable[str]]) -> None:
+    def __init__(self, names: Mapping[str, Sequence[str]]) -> None:
         self._names = [
             (code, normalise_words(written_out(name)))
             for code, texts in names.items()
@@ -78,17 +92,33 @@ class ShortForms:
             if name
         ]
         self._fitting: dict[str, set[str]] = {}
+        self._syllables: dict[str, Counter[str]] = {code: Counter() for code in names}
+        for code, texts in names.items():
+            for name in filter(_has_diacritics, texts):
+                self._syllables[code] |= Counter(comparable(written_out(name)).split())
+
+    def differs_in_marks(self, code: str, text: str, context: str = "") -> bool:
+        """Return whether *text* has a syllable of a unit's name with other diacritics, unless it and its *context* have none."""
+        if not _has_diacritics(text + context):
+            return False
+        own = self._syllables[code]
+        letters = set(map(normalise_words, own))
+        others = Counter(comparable(text).split()) - own
+        return any(normalise_words(syllable) in letters for syllable in others)
 
     def fitting(self, text: str) -> set[str]:
         """Return the units of whose names all of *text* is a form, such as ``TTYT Hòa An``."""
         if text not in self._fitting:
-            tokens = [word for word in re.findall(r"[^\W_]+", written_out(text)) if word != "và"]
+            tokens = [word for word in _WORD.findall(written_out(text)) if word != "và"]
             is_enough = len(text) > _MIN_INITIALS and 0 < len(tokens) <= _MAX_WORDS
             letters = set(normalise_words(" ".join(tokens)))
             names = [entry for entry in self._names if is_enough and letters.issubset(entry[1])]
             pattern = _GAP.join(_word_or_initials(token, text) for token in tokens)
             self._fitting[text] = {
-                code for code, name in names if re.fullmatch(f"{_START}{pattern}{_END}", name)
+                code
+                for code, name in names
+                if re.fullmatch(f"{_START}{pattern}{_END}", name)
+                and not self.differs_in_marks(code, text)
             }
         return self._fitting[text]
 
@@ -99,7 +129,8 @@ class ShortForms:
     def likeliest(self, text: str) -> str:
         """Return the unit whose name is clearly more like *text* than any other's, or nothing."""
         (code, best), (_, second), *_ = (*self._likeness(text).items(), ("", 0.0), ("", 0.0))
-        return code if best >= _MIN_LIKENESS and best - second >= _MIN_LEAD else ""
+        is_clear = best >= _MIN_LIKENESS and best - second >= _MIN_LEAD
+        return code if is_clear and not self.differs_in_marks(code, text) else ""
 
     def _likeness(self, text: str) -> dict[str, float]:
         matcher, fitting = (
@@ -118,9 +149,14 @@ class ShortForms:
 
 
 class UnitMatcher:
-    """The spellings of some units' names, prepared for many look-ups."""
+    """
+    The spellings of some units' names, prepared for many look-ups.
 
-    def __init__(self, units: Sequence[Named]) -> None:
+    A text that is no more than one of the reader's *keywords* names no unit: "Thống nhất" also heads agreed scores.
+    """
+
+    def __init__(self, units: Sequence[Named], keywords: Iterable[str] = ()) -> None:
+        self._keywords = {phrase.replace(" ", "") for phrase in keywords}
         self._codes: dict[str, set[str]] = {}
         for code, names in _spellings_by_unit(units).items():
             for name in names:
@@ -140,7 +176,9 @@ class UnitMatcher:
         """Return the unit of which all of *text* is a name."""
         text = _OFFICE.sub("", text)
         letters = normalise_words(text).replace(" ", "")
-        codes = (
+        if letters in self._keywords:
+            return None
+        found = (
             self._exact.get(comparable_unit(text))
             or self._codes.get(letters)
             or self._codes.get(normalise_words(text).replace(" va ", "").replace(" ", ""))
@@ -150,22 +188,57 @@ class UnitMatcher:
                 comparable_unit(re.sub("^Ủy ban nhân dân ", "", written_out(text))), set()
             )
         )
-        return next(iter(codes)) if len(codes) == 1 and letters.strip(digits) else None
+        codes = [code for code in found if not self.short_forms.differs_in_marks(code, text)]
+        return codes[0] if len(codes) == 1 and letters.strip(digits) else None
 
     def within(self, lines: Iterable[str]) -> set[str]:
         """Return the units that *lines* name, except as the addressee or as part of a longer name."""
         named: set[str] = set()
         for line in lines:
-            words, covered = _ADDRESSEE.sub("", normalise_words(line)).split(), 0
-            for start in range(len(words)):
-                runs = takewhile(lambda run: len(run) <= self._longest, accumulate(words[start:]))
-                found = [
-                    (end, run) for end, run in enumerate(runs, start + 1) if run in self._codes
-                ]
-                if found and found[-1][0] > covered:
-                    covered = found[-1][0]
-                    named |= self._codes[found[-1][1]]
+            words = _words(line)
+            own = _ADDRESSEE.sub("", " ".join(map(normalise_words, words))).split()
+            for place, letters in self._runs(words[: len(own)]):
+                if letters not in self._keywords:
+                    text = " ".join(words[place])
+                    named.update(
+                        code
+                        for code in self._codes[letters]
+                        if not self.short_forms.differs_in_marks(code, text, line)
+                    )
         return named
+
+    def without_names(self, text: str) -> str:
+        """Return the words of *text* that are part of no unit's name, among which keywords may be sought."""
+        words = _words(text)
+        kept = list(words)
+        for place, letters in self._runs(words):
+            if letters not in self._keywords:
+                kept[place] = [""] * len(words[place])
+        return " ".join(filter(None, kept))
+
+    def names_like_keywords(self, text: str) -> list[str]:
+        """Return the phrases of *text* that are both a keyword and a way to write a unit's name."""
+        words = _words(text)
+        return [
+            " ".join(words[place])
+            for place, letters in self._runs(words)
+            if letters in self._keywords
+        ]
+
+    def _runs(self, words: Sequence[str]) -> Iterator[tuple[slice, str]]:
+        """Yield the place and the letters of each spelling in *words* that is no part of a longer one."""
+        plain = [normalise_words(word) for word in words]
+        covered = 0
+        for start in range(len(plain)):
+            runs = takewhile(lambda run: len(run) <= self._longest, accumulate(plain[start:]))
+            found = [(end, run) for end, run in enumerate(runs, start + 1) if run in self._codes]
+            if found and found[-1][0] > covered:
+                covered, letters = found[-1]
+                yield slice(start, covered), letters
+
+
+def _words(text: str) -> list[str]:
+    return list(filter(normalise_words, _WORD.findall(unicodedata.normalize("NFC", text))))
 
 
 def _spellings_by_unit(units: Sequence[Named]) -> dict[str, set[str]]:
