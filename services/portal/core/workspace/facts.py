@@ -52,6 +52,8 @@ class Fact(NamedTuple):
     """True if the later facts of its part rest on it, so that their refusals would only bury its own error."""
     is_resubmitted: bool = False
     """True if a change is a new submission with its own date, instead of a correction."""
+    resumes_with: Mapping[str, str | None] = frozendict()
+    """The texts of an interrupted draft, or ``None`` to drop one, where the typed ones would mean something else once it is recorded."""
 
     @property
     def key(self) -> Hashable:

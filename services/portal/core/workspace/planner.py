@@ -213,13 +213,14 @@ class Planner:
                 or (cell.is_set_apart and key in self._planned_texts)
             )
         }
-        return {
-            **suggested,
-            **year.draft,
-            **copies,
-            **self._changes_for_resume,
-            SIGNING_STARTED_KEY: Change(YES),
-        }
+        draft = {**suggested, **year.draft, **copies, **self._changes_for_resume}
+        for fact in self._wanted_facts:
+            for key, text in fact.resumes_with.items():
+                if text is None:
+                    draft.pop(key, None)
+                else:
+                    draft[key] = Change(text)
+        return draft | {SIGNING_STARTED_KEY: Change(YES)}
 
     def _stated_keys(self) -> set[str]:
         """Return the keys of the cells that a wanted fact lists, and of those that they copy."""

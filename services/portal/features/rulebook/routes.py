@@ -12,6 +12,7 @@ from services.portal.features.rulebook.deadline_checks import (
     check_early_deadlines,
     check_extensions,
 )
+from services.portal.features.rulebook.revision_checks import check_revised_criteria
 from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
 
 
@@ -29,5 +30,7 @@ def _api(site: Site) -> APIRouter:
 
 
 FEATURE: Final = Feature(
-    Path(__file__).parent, api=[_api], checks=[check_extensions, check_early_deadlines]
+    Path(__file__).parent,
+    api=[_api],
+    checks=[check_extensions, check_early_deadlines, check_revised_criteria],
 )

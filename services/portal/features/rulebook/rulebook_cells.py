@@ -1,10 +1,13 @@
 """The cells of a cluster's rulebook: its scoring table, and its rules for voting and eligibility."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import partial
 from typing import Any, Final, NamedTuple
+
+from pydantic import ValidationError
+from pydantic_core import to_json
 
 from services.portal.core.desk.task_cells import KEEPS_RULEBOOK_KEY
 from services.portal.core.field_names import dumped_field
@@ -20,17 +23,22 @@ from services.portal.features.rulebook.further_rules import (
     with_share,
 )
 from services.portal.features.rulebook.item_cells import ItemCells
+from services.portal.features.rulebook.kept_numbers import with_kept_numbers
 from services.portal.features.rulebook.table_size import TableSize
+from services.units import queries as units
 from thidua.contracts import units as u
-from thidua.contracts.rulebook import Question, ScoringTableV5
+from thidua.contracts.rulebook import CriterionV3, Question, ScoringTableV5
 from thidua.refusals import Code
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
+from thidua_server.rules.revised_tables import names_by_code, successors
 lazy from services.portal.features.rulebook.basis import Basis
 
 IMPORTED_TABLE: Final = "quy-che/bang-diem"
 """The cell that holds an imported scoring table: the JSON of a ``ScoringTableV5``. Keys below ``tieu-chi/`` edit its rows."""
 _FINEST_STEP: Final = Decimal("0.01")
+_TYPED_FIELDS: Final = ("code", "group", "section", "name_vi", "maximum")
+"""The fields of a criterion that belong to the row in which it is typed."""
 _BY_QUESTION: Final = "by-question"
 
 
@@ -81,6 +89,10 @@ class RulebookCells:
         )
         if model is not None and current is None:
             self._fit_to_this_year(year)
+        self._earlier = model.scoring.criteria if model else ()
+        self._listed: Sequence[CriterionV3] = self._earlier
+        """The criteria whose rows the tab shows."""
+        self._used = units.criteria_in_use(year.request.ledger.units, year.cycle)
         self._scoring = {"criteria": [], "step": _FINEST_STEP, **self._rules["scoring"]}
         self._scoring |= self._imported_table(year)
         self.criteria = CriteriaCells(year, self._scoring, cell, self.lock_reason)
@@ -169,6 +181,7 @@ class RulebookCells:
         table = None if cell.value is None else year.validate([cell], ScoringTableV5, cell.value)
         if table is None:
             return {}
+        self._listed = table.criteria
         count, total = len(table.lines), format_value("number", table.total)
         summary = t(
             f"{count} tiêu chí, {total} điểm", f"{format_count(count, 'criterion')}, {total} points"
@@ -293,7 +306,18 @@ class RulebookCells:
             message = Word("Hãy nhập bảng chấm điểm trước.", "Enter the scoring table first.")
             yield Fault(changed[0], message)
             return
-        scoring = self._scoring | self.criteria.values() | self.items.values()
+        typed = self._scoring | self.criteria.values()
+        numbered, moves = self._revised(typed) if changed else (typed, {})
+        resumes_with: dict[str, str | None] = {}
+        if numbered is not typed:
+            # The typed rows are keyed by numbers that the recorded table gives to other criteria.
+            resumes_with = {cell.key: None for cell in changed if cell.key.startswith("tieu-chi/")}
+            resumes_with[IMPORTED_TABLE] = to_json(numbered).decode()
+        scoring = numbered | self.items.values()
+        ties = [
+            {**rule, "group": moves.get(rule["group"], rule["group"])} if "group" in rule else rule
+            for rule in self._ties.values()
+        ]
         scoring |= {"step": settings.step.value, "bonus_cap": settings.cap.value}
         named = {
             "group": {line["group"] for line in scoring["criteria"]},
@@ -316,7 +340,7 @@ class RulebookCells:
                 # A tie-break rule cannot name a part that the table lacks.
                 "ties": [
                     rule
-                    for rule in self._ties.values()
+                    for rule in ties
                     if "group" not in rule or rule["group"] in named[rule["by"]]
                 ],
             }
@@ -333,7 +357,40 @@ class RulebookCells:
             document if is_source and len(document or "") in ANSWER_LENGTH else None,
             required_cells=[basis.day, *([] if document else [basis.document])],
             refusal_advice=(Code.TOO_LARGE, TableSize.of(scoring).excess),
+            resumes_with=resumes_with,
         )
+
+    def _revised(self, typed: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
+        """
+        Return the table in which the criteria with points keep their numbers, and the new number of each earlier criterion.
+
+        That is empty if the criterion is gone and another has taken its number.
+        """
+        try:
+            table = ScoringTableV5.model_validate_json(to_json(typed, exclude_none=True))
+        except ValidationError:
+            # The planner shows the fault at its cell.
+            return typed, {}
+        kept = with_kept_numbers(table, self._earlier, self._used)
+        same = successors(names_by_code(self._earlier), names_by_code(kept.criteria))
+        moves = dict.fromkeys(same.values(), "") | same
+        if kept is table:
+            return typed, moves
+        values = kept.model_dump(exclude_none=True)
+        rows = {line["code"]: line for line in self._scoring["criteria"]}
+        # A name that is typed into another row takes its guidance and its way of scoring along.
+        origins = successors(names_by_code(self._listed), names_by_code(kept.criteria))
+        sources = {now: rows[code] for code, now in origins.items() if code in rows}
+        values["criteria"] = [
+            {
+                name: value
+                for name, value in sources.get(line["code"], line).items()
+                if name not in _TYPED_FIELDS
+            }
+            | {name: line[name] for name in _TYPED_FIELDS if name in line}
+            for line in values["criteria"]
+        ]
+        return values, moves
 
     def _voting(self, settings: Settings) -> dict[str, Any]:
         """Return the rulebook's fields ``voting`` and ``by_hands``."""

@@ -22,6 +22,8 @@ lazy from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 OWN, AGREED = "tu-cham", "cum-cham"
 """A cell's key is one of these, the unit, and the code of a criterion or the name of a bonus or penalty."""
 _EVIDENCE: Final = "minh-chung"
+CRITERION_KEYS: Final = (f"{OWN}/", f"{AGREED}/", "ghi-chu/", f"{_EVIDENCE}/")
+"""The beginnings of the keys that end in a criterion's code."""
 _LATER_DECISIONS: Final = frozenset({"protest", "review"})
 
 

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.field_names import with_fields
+from services.portal.features.rulebook.kept_numbers import follows_numbering
 from services.portal.features.scoring.score_column import AGREED, OWN
 from services.portal.importing.pages.criteria import CORRECT_A_PART
 from services.portal.importing.pages.outline import GUIDANCE, HARMLESS, CriteriaOutline, Item
@@ -312,8 +313,9 @@ def match_lines(source: CriteriaOutline, table: ScoringTableV5) -> dict[Node, st
     """
     Return the code of the criterion or heading that each line is.
 
-    A line is recognised by its name. Its number decides between equal names, and suffices if the line has no
-    name, or the same maximum and a longer or shorter form of the name.
+    A line is recognised by its name. Its heading or else its number decides between equal names. The number suffices
+    if the line has no name, or the same maximum and a longer or shorter form of the name, unless a revision has left the
+    table's numbers out of order.
     """
     names = {line.code: line.name_vi for line in table.criteria}
     maxima = {line.code: line.maximum for line in table.criteria}
@@ -325,12 +327,17 @@ def match_lines(source: CriteriaOutline, table: ScoringTableV5) -> dict[Node, st
     for code in table.lines:
         by_initials["".join(word[0] for word in _name_key(names[code]).split())].append(code)
     codes: dict[Node, str] = {}
+    above = {child: node for node in source.outline.root.walk() for child in node.children}
+    is_in_order = follows_numbering(names)
     for node in _lines(source, source.outline.root, codes, table):
         item = source[node]
         key = _name_key(item.name)
         is_initials = item.name.isupper() and len(key) > len("TC") and not node.children
         named = by_name.get(key) or (by_initials.get(key, []) if is_initials else [])
-        numbers = (node.code, f"A.{node.code}", ".".join(node.written))
+        if named[1:] and node in above:
+            heading = _section_called(source[above[node]].name, table) or codes.get(above[node])
+            named = [code for code in named if heading in parents(code)] or named
+        numbers = (node.code, f"A.{node.code}", ".".join(node.written)) if is_in_order else ()
         numbered = next(
             (
                 code

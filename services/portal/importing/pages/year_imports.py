@@ -32,15 +32,18 @@ from services.portal.importing.pages.outline import (
     CriteriaOutline,
 )
 from services.portal.importing.pages.preview import DraftChange, ImportKind, Preview
+from services.portal.importing.pages.revised_criteria import keep_scored_criteria
 from services.portal.importing.pages.score_layouts import PLAIN_COLUMNS, SIDES, ScoreLayouts, Sheet
 from services.portal.importing.pages.scores import Scores, follows_table
 from services.portal.importing.pages.target_scopes import EVERY_UNIT, UNIT
 from services.portal.importing.tables.cells import Problem, format_number
+from services.portal.importing.tables.headers import keywords_of
 from services.portal.importing.tables.titles import check_titles
 from services.portal.importing.tables.unit_names import UnitMatcher
 from services.units import queries as units
 from thidua.contracts.pass_fail import is_pass_fail
 from thidua.contracts.rulebook import AdjustmentItem, CriterionV3, ScoringTableV5
+from thidua.deciding.namesakes import tell_apart
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable
 from thidua.words.codes import Word
@@ -87,7 +90,12 @@ def _lock(year: YearEditor, key: str, by: str) -> str:
 
 def _named_members(year: YearEditor) -> list[Named]:
     names = {code: year.registry.units[code].names[-1] for code in year.members}
-    return [Named(code=code, name=name.short_vi, full=name.name_vi) for code, name in names.items()]
+    members = []
+    for code, shown in tell_apart(names).items():
+        # Namesakes keep the name that they share, so that a file that has only this is asked about.
+        other = shown.name_vi if shown == names[code] else names[code].short_vi
+        members.append(Named(code=code, name=shown.short_vi, full=other))
+    return members
 
 
 def _check_titles(year: YearEditor, tables: Sequence[Table]) -> None:
@@ -159,6 +167,7 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | N
                 )
             source.account.ask(problem)
         return None
+    table = keep_scored_criteria(year, source.account, table, _drafted_table(year))
     return _fitted(table, source.account)
 
 
@@ -237,7 +246,8 @@ def _table_changes(year: YearEditor, table: ScoringTableV5) -> list[DraftChange]
 
 
 def _preview_scoring_table(year: YearEditor, account: Account) -> Preview:
-    tables = criteria.find_scoring_tables(account, UnitMatcher(_named_members(year)).whole)
+    matcher = UnitMatcher(_named_members(year), keywords_of(criteria.FIELDS))
+    tables = criteria.find_scoring_tables(account, matcher.whole)
     _check_titles(year, tables)
     table = _read_table(year, CriteriaOutline.of_tables(tables)) if tables else None
     if table is None:
