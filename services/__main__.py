@@ -20,6 +20,7 @@ from typing import Annotated, Final
 
 import typer
 lazy import uvicorn  # imported after tuning the garbage collector, for a faster start
+lazy from starlette.types import ASGIApp
 lazy from uvicorn.config import STARTUP_FAILURE
 
 from services.common.boot_clock import wait_for_clock
@@ -47,11 +48,13 @@ lazy from services.tools.installation.provisioning.secrets_folder import (
 )
 lazy from services.tools.installation.repairing import repair_or_stop
 lazy from services.tools.installation.stores import Stores
+lazy from services.tools.restoring.notice.app import create_notice_app
 lazy from services.tools.restoring.repair.diagnosis import describe_loss
 lazy from services.tools.restoring.repair.lost_entries import check_log_length
 lazy from services.tools.restoring.repair.start import check_files
 lazy from services.tools.restoring.steps.committed_log import configured_commit_point
 lazy from services.tools.restoring.steps.unfinished_restore import (
+    RestoreUnfinishedError,
     check_finished,  # not needed to run a service
 )
 lazy from thidua.cli.answers import MachineFaultError, fail
@@ -75,6 +78,8 @@ PORTS: Final = {
     "caretaker": 8088,
 }
 """The default port of each process."""
+AWAITS_RECEIPTS: Final = 10
+"""The exit code of ``check-log`` at which ``deploy/up`` starts only the notice of a recovery."""
 
 app = typer.Typer(add_completion=False, no_args_is_help=True, help=__doc__)
 
@@ -110,8 +115,7 @@ def run(
 
     set_up(name, level=os.environ.get("THIDUA_LOG_LEVEL", "info"))
     try:
-        module, _, factory = FACTORIES[name].partition(":")
-        asgi = create_without_invalid_features(getattr(import_module(module), factory), os.environ)
+        asgi = _create_app(name)
     except SettingsError as error:
         echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(2) from None
@@ -135,6 +139,18 @@ def run(
         server.run()
     if not server.started:
         raise typer.Exit(STARTUP_FAILURE)
+
+
+def _create_app(name: str) -> ASGIApp:
+    archive = os.environ.get("THIDUA_ARCHIVE_DIR")
+    mark = RecoveryMark.read(Path(archive)) if name == "web" and archive else None
+    if mark is not None and mark.awaits_receipts:
+        return create_notice_app(mark.origin)
+    module, _, factory = FACTORIES[name].partition(":")
+    asgi: ASGIApp = create_without_invalid_features(
+        getattr(import_module(module), factory), os.environ
+    )
+    return asgi
 
 
 @app.command()
@@ -240,6 +256,10 @@ def check_log() -> None:
     # The set-up, which runs next, waits for Redis and explains why it does not answer.
     with exit_on_error(), suppress(RedisUnavailableError):
         stores = Stores.from_environment(os.environ)
+        if (mark := RecoveryMark.read(stores.archive.folder)) and mark.awaits_receipts:
+            waiting = RestoreUnfinishedError(stores.installation, mark)
+            echo(concat(waiting, "\n", waiting.printed_advice()), err=True)
+            raise typer.Exit(AWAITS_RECEIPTS)
         check_finished(stores.archive.folder, stores.installation)
         repair_or_stop(stores, [check_log_length], typer.echo)
 

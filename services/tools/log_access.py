@@ -22,9 +22,9 @@ def print_result(result: dict[str, Any], sentence: str) -> None:
     echo(sentence, err=True)
 
 
-async def run_with_log(
-    redis_url: str | None, origin: str, run: Callable[[RedisLog], Awaitable[dict[str, Any]]]
-) -> dict[str, Any]:
+async def run_with_log[T](
+    redis_url: str | None, origin: str, run: Callable[[RedisLog], Awaitable[T]]
+) -> T:
     overrides = {"origin": origin} | ({"redis_url": redis_url} if redis_url else {})
     settings = Settings.model_validate(overrides)
     client = new_client(settings.redis_url.get_secret_value())

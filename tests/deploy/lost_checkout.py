@@ -96,7 +96,8 @@ def _prove_deletion(clone: Checkout, steps: Steps, data: Path) -> None:
         require(not data.exists(), "the folder is left")
     with steps.step("recover takes the settings from the copy of the keys"):
         clone.run("git clean -xdf")
-        steps_left = clone.run(f"deploy/admin recover {usb}/khoa ../nas/two <<< '{PASSPHRASE}\ny'")
+        command = f"deploy/admin recover {usb}/khoa ../nas/two --without-receipts"
+        steps_left = clone.run(f"{command} <<< '{PASSPHRASE}\ny\ny'")
         clone.make_public_again(steps_left)
         require(clone.entries()[:-1] == entries, "the restored log differs")
         require(clone.run("cat deploy/.env").strip() == settings.strip(), "other settings")

@@ -50,8 +50,7 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         require(not old.run("sudo ls -A ../data/stores/archive"), "the archive is left")
         old.run(f"{COMPOSE} down --volumes && sudo mv ../data ../old-data")
         new = Checkout.clone(stack, "new")
-        # Another address than the one to which a recovery keeps the site.
-        new.run("sed '/^TLS_ADDRESS=/s/=.*/=127.0.0.2/' ../old/deploy/.env > ../usb/thidua.env")
+        new.run("cp ../old/deploy/.env ../usb/thidua.env")
         new.run("rm deploy/.env")
         command = find_command("deploy/admin recover /mnt").strip()
         command = command.replace("/mnt/usb", "../usb").replace("/mnt/nas", "../old-data/backups")
@@ -59,10 +58,12 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         require("RESTORED AS A TEST" in rehearsed, rehearsed)
         left = new.run("docker volume ls && docker ps --all && ls -A deploy")
         require(stack.project not in left and ".env\n" not in left, left)
-        steps_left = new.run(f"{command} <<< '{PASSPHRASE}\ny'")
+        waiting = new.run(f"{command} <<< '{PASSPHRASE}\ny'")
+        _check_notice(new, waiting)
+        ending = f"{command.rpartition(' ')[0]} --without-receipts"
+        steps_left = new.run(f"{ending} <<< '{PASSPHRASE}\ny'")
         new.make_public_again(steps_left)
         require(new.entries()[:-1] == entries, "the restored log differs")
-        _check_closed(new, steps_left)
         require("root.pem" not in new.run("sudo find deploy/secrets/"), "the root key is left")
         new.run(f"sudo cp -a ../old-data/secrets/founding/keys/root.pem {ROOT_KEY}")
         new.register_unit("DVB")
@@ -73,12 +74,12 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         require(link.startswith(f"{stack.pages_url}/"), link)
 
 
-def _check_closed(checkout: Checkout, printed: str) -> None:
-    published = checkout.run("deploy/admin compose port proxy 8443")
-    require(published.startswith(f"{LOOPBACK}:"), f"the site is open at {published}")
-    closing = f"TLS_ADDRESS={LOOPBACK}"
-    require(f"delete the last line, {closing}, of deploy/.env" in printed, printed)
-    require(checkout.run("tail -n 1 deploy/.env").strip() == closing, "the settings lack that line")
+def _check_notice(checkout: Checkout, printed: str) -> None:
+    require("--receipts FOLDER" in printed, printed)
+    running = checkout.run("deploy/admin compose ps --services --status running").split()
+    require(not {"door", "units", "ballots", "pledges"} & {*running}, f"these run: {running}")
+    page = f"https://{LOOPBACK}:{checkout.stack.ports['PAGES_TLS_PORT']}/ban-lam-viec"
+    wait_until(lambda: "save-receipts" in checkout.run(f"curl -sk {page} || true"), "the notice")
 
 
 def _change_certificate(checkout: Checkout) -> None:

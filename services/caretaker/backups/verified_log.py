@@ -31,7 +31,7 @@ from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, check_levels, read_inside
-lazy from thidua.contracts import Event
+lazy from thidua.contracts import Event, EventData
 lazy from thidua.deciding.registry import Key
 
 PUBLIC: Final = "archive"
@@ -211,43 +211,50 @@ class LogToRestore:
         return spki and find_service_kid(self.registered_keys(), service, spki)
 
     def add_restore_event(
-        self, reason: str, root: SigningKey | None, now_ms: int, *, has_pending: bool = False
+        self,
+        reason: str,
+        root: SigningKey | None,
+        now_ms: int,
+        *,
+        has_pending: bool = False,
+        kept: int | None = None,
     ) -> None:
         """
         Add the ``log-restored`` event, signed with the root key.
 
         Without that key, the restore is only marked in Redis until the authority publishes the event.
         If events are still pending, the entry keeps the log's old time so that they keep their arrival times,
-        and only the signed time shows when the restore took place.
+        and only the signed time shows when the restore took place. If entries were put back, *kept* is the
+        last position before them.
         """
+        kept = kept or self.kept.position
         if root is None:
-            self.unannounced = Restore(self.kept.position, reason)
+            self.unannounced = Restore(kept, reason)
             return
         authority, _ = self._root
-        spki = root.verifying_key.spki
-        kid = next(key.kid for key in self.registered_keys().values() if key.spki == spki)
-        head = self.rejudging.authentic.head("units", kid)
-        publisher = Publisher(self.origin, f"/authorities/{authority}", kid, root, {"units": head})
         # In a sandbox, use the log's own time, so that its clock does not move past the events still to be
         # played.
         clock = self.kept.clock.get(authority if self.kept.sandbox else UNITS.service, 0)
         signed_ms = clock if self.kept.sandbox else max(now_ms, clock)
         rx_ms = clock if has_pending else signed_ms
-        data = LogRestored(position=self.kept.position, reason=reason)
-        jws = publisher.sign(
-            data.TYPE,
-            authority,
-            data.model_dump(mode="json", exclude_none=True),
-            event_id=str(
-                derived_id(f"{self.origin}\0restored\0{self.archived_entry_count}\0{now_ms}")
-            ),
-            time=from_ms(signed_ms),
-        )
-        self.add(
-            write_recorded(
-                rx_ms, f"{UNITS.service}/{self.rejudging.version(UNITS.service)}", jws.encode()
-            )
-        )
+        event_id = derived_id(f"{self.origin}\0restored\0{self.archived_entry_count}\0{now_ms}")
+        data = LogRestored(position=kept, reason=reason)
+        jws = self.sign_as_root(root, authority, data, str(event_id), signed_ms)
+        by = f"{UNITS.service}/{self.rejudging.version(UNITS.service)}"
+        self.add(write_recorded(rx_ms, by, jws))
+
+    def sign_as_root(
+        self, root: SigningKey, subject: str, data: EventData, event_id: str, signed_ms: int
+    ) -> bytes:
+        """Sign the root key's next event to the units service."""
+        authority, _ = self._root
+        spki = root.verifying_key.spki
+        kid = next(key.kid for key in self.registered_keys().values() if key.spki == spki)
+        head = self.rejudging.authentic.head("units", kid)
+        publisher = Publisher(self.origin, f"/authorities/{authority}", kid, root, {"units": head})
+        document = data.model_dump(mode="json", exclude_none=True)
+        time = from_ms(signed_ms)
+        return publisher.sign(data.TYPE, subject, document, event_id=event_id, time=time).encode()
 
     def entries(self, after: int) -> Iterator[tuple[int, bytes]]:
         """Yield the restored log's entries that follow position *after*."""

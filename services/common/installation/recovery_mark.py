@@ -14,6 +14,14 @@ RUN_AGAIN: Final = both(
     "Hãy chạy lại lệnh sau, với cùng bản sao khóa và bản sao lưu như lần trước:",
     "Run this again, with the same copy of the keys and backups as before:",
 )
+AWAITING: Final = both(
+    "Việc khôi phục đang chờ biên nhận của các cơ quan; trang chỉ hiện thông báo.",
+    "The recovery awaits the offices' receipts; the site shows only a notice.",
+)
+COLLECT: Final = both(
+    "Hãy gom các tệp biên nhận vào một thư mục, rồi chạy lệnh sau với thư mục đó:",
+    "Collect their files in one folder, and run this with that folder:",
+)
 
 
 class RecoveryMark(BaseModel):
@@ -21,6 +29,7 @@ class RecoveryMark(BaseModel):
 
     stage: str
     arguments: list[str] = []
+    origin: str = ""
 
     @classmethod
     def read(cls, archive: Path) -> Self | None:
@@ -34,3 +43,17 @@ class RecoveryMark(BaseModel):
     def allows_start(self) -> bool:
         """Whether only the start and the list of the remaining steps are left."""
         return self.stage == "starting"
+
+    @property
+    def awaits_receipts(self) -> bool:
+        """Whether the log is restored, but lost entries may still be put back."""
+        return self.stage == "awaiting"
+
+    @property
+    def problem(self) -> str:
+        return AWAITING if self.awaits_receipts else UNFINISHED
+
+    @property
+    def advice(self) -> str:
+        """The sentence that introduces the command."""
+        return COLLECT if self.awaits_receipts else RUN_AGAIN

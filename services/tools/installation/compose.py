@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final
 
 from services.common.access.mode import OPEN_UNDER_COMPOSE
 from services.common.installation.home_folder import RECORD
@@ -31,10 +30,7 @@ from services.tools.installation.stores import Stores
 from thidua.cli.answers import note
 from thidua.cli.terminal import localised
 from thidua.file_presence import exists
-from thidua.language import Bilingual, both
-from thidua_server.service.embedded_redis import LOOPBACK
-
-_RESTART_COMPOSE: Final = Bilingual("chạy make up", "run make up")
+from thidua.language import both
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +43,6 @@ class ComposeInstallation:
     settings_name: str = "deploy/.env"
     admin: str = "deploy/admin"
     start: str = "make up"
-    restart: Bilingual = _RESTART_COMPOSE
     make_public: str = f"{OPEN_UNDER_COMPOSE} && make down && make up"
     is_started: bool = True
 
@@ -79,14 +74,6 @@ class ComposeInstallation:
                 "recover one host first: empty THIDUA_HOSTS and THIDUA_HOST_ADDRESS in this file",
             )
             raise SettingsFileError(settings.name, fault)
-
-    def closing_line(self, settings: SiteSettings) -> str | None:
-        services = self._host.read("services")
-        # Only Compose knows how it reads the settings, but those of a backup may be newer than the ones that it has read.
-        has_tls = "tls" in settings.values.get("COMPOSE_PROFILES", "")
-        if services is not None and "proxy" not in services.split() and not has_tls:
-            return None
-        return f"TLS_ADDRESS={LOOPBACK}"
 
     def write_settings(self, settings: SiteSettings) -> None:
         self._host.send("settings.env", settings.text)
@@ -137,6 +124,10 @@ class ComposeInstallation:
             self._host.send("start-system", "")
         if text is not None:
             self._host.send("next-steps", localised(text) + "\n")
+
+    def await_receipts(self, text: str) -> None:
+        self._host.send("awaits-receipts", "")
+        self.finish(text, can_start=True)
 
     @property
     def home(self) -> Path:

@@ -10,7 +10,7 @@ from services.tools.installation.repairing import Check
 from services.tools.installation.site_settings import SiteSettings
 from services.tools.installation.stores import Stores
 from thidua.errors import RejectError, StopError
-from thidua.language import Bilingual, both, concat, join
+from thidua.language import both, concat, join
 
 PAUSING: Final = both("Đang tạm dừng việc ghi sổ…", "Pausing the recording of events…")
 _AGAIN: Final = both("Chạy lại đúng lệnh này.", "Run this same command again.")
@@ -87,9 +87,6 @@ class Installation(Protocol):
     def start(self) -> str: ...
 
     @property
-    def restart(self) -> Bilingual: ...
-
-    @property
     def make_public(self) -> str:
         """The commands that let anybody read the log."""
 
@@ -101,9 +98,6 @@ class Installation(Protocol):
 
     def check(self, settings: SiteSettings) -> None:
         """Raise an error if the log cannot be recovered here with these settings."""
-
-    def closing_line(self, settings: SiteSettings) -> str | None:
-        """Return the setting that keeps the site on loopback, or ``None`` if it listens nowhere else."""
 
     def write_settings(self, settings: SiteSettings) -> None: ...
 
@@ -123,6 +117,9 @@ class Installation(Protocol):
 
     def finish(self, text: str | None, *, can_start: bool) -> None:
         """Start the system if that is part of the recovery, print any *text*, and remove the recovery's mark."""
+
+    def await_receipts(self, text: str) -> None:
+        """Start the notice if starting is part of the recovery, and print *text*. The recovery's mark stays."""
 
     @property
     def needs_operator(self) -> bool:

@@ -5,18 +5,13 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Final, Self
+from typing import Self
 
 from dotenv import dotenv_values
 
 from thidua.errors import RejectError
 from thidua.given_files import read_file
 from thidua.language import both, concat
-
-_CLOSING_COMMENT: Final = "# " + both(
-    "Sau khi khôi phục: xóa dòng sau để mở trang.",
-    "After the recovery: delete the next line to open the site.",
-)
 
 
 class SettingsFileError(RejectError):
@@ -48,24 +43,12 @@ class SiteSettings:
         values = dotenv_values(stream=io.StringIO(self.text), interpolate=False)
         return {name: value for name, value in values.items() if value}
 
-    def closed_by(self, line: str | None) -> Self:
-        """Return the settings with a last *line* that keeps the site on loopback, or with ``None`` without such a line."""
-        before, comment, after = self.text.partition(f"{_CLOSING_COMMENT}\n")
-        text = before + after.partition("\n")[2] if comment else before
-        if line is not None:
-            text = f"{text.rstrip()}\n\n{_CLOSING_COMMENT}\n{line}\n"
-        return replace(self, text=text)
-
     def changed(self, changes: Mapping[str, Path | str | None]) -> Self:
         """Return the settings with new values. ``None`` removes a setting."""
         names = "|".join(map(re.escape, changes))
         kept = re.sub(rf"(?m)^ *(export +)?({names}) *=.*\n?", "", self.text).splitlines()
         added = [setting_line(name, value) for name, value in changes.items() if value is not None]
-        # The line that closes a recovered site is said to be the last.
-        end = kept.index(_CLOSING_COMMENT) if _CLOSING_COMMENT in kept else len(kept)
-        return replace(
-            self, text="".join(f"{line}\n" for line in (*kept[:end], *added, *kept[end:]))
-        )
+        return replace(self, text="".join(f"{line}\n" for line in (*kept, *added)))
 
 
 def setting_line(name: str, value: Path | str | None) -> str:

@@ -15,7 +15,7 @@ from services.caretaker.health.awaited_setup import NOT_SET_UP, is_setup_awaited
 from services.caretaker.health.polling import PAGES, PORTS, TIMEOUT, create_poller
 from services.caretaker.health.problems import Problem
 from services.common.installation.key_digests import refresh_key_digests
-from services.common.installation.recovery_mark import RUN_AGAIN, UNFINISHED, RecoveryMark
+from services.common.installation.recovery_mark import RecoveryMark
 from services.common.installation.suggestions import Installation
 from services.tools.monitoring.parked import fetch_parked_entries, read_parked_entries
 from services.tools.monitoring.status_report import format_report
@@ -140,7 +140,10 @@ def _find_unfinished_recovery(
             command = installation.recover_command(*mark.arguments)
             return (
                 Problem(
-                    "restore", concat(UNFINISHED, " ", RUN_AGAIN), "unfinished", commands=(command,)
+                    "restore",
+                    concat(mark.problem, " ", mark.advice),
+                    "unfinished",
+                    commands=(command,),
                 ),
             )
     return ()

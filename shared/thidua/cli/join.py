@@ -126,8 +126,8 @@ def join(
     note(concat(both("Sổ", "Log"), f": {invitation.origin} ({parsed.site})"))
     note(concat(both("Cơ quan", "Office"), f": {invitation.name} ({invitation.code})"))
 
+    outbox = Outbox(settings.state_home.expanduser() / "thidua" / "joining" / key_file.stem)
     if invitation.status == "open":
-        outbox = Outbox(settings.state_home.expanduser() / "thidua" / "joining" / key_file.stem)
         with closing(DoorClient(parsed.site, proof=proof)) as door:
             signer = Publisher(invitation.origin, invitation.owner, invitation.kid, parsed.key)
             _accept(PublisherClient(outbox, signer, door), invitation, key, name)
@@ -150,7 +150,7 @@ def join(
     if "ca_file" in settings.values:
         values["ca_file"] = settings.values["ca_file"]
     # Named after the invitation, so that joining another log in this folder never sends it these events.
-    _write_settings(values, outbox=f"outbox-{key_file.stem}")
+    _write_settings(values, outbox=f"outbox-{key_file.stem}", receipts=outbox.evidence())
     if not as_json:
         _note_next_step(kid, key_file, has_sample=sample is not None)
     lines = [json.dumps(sample, ensure_ascii=False)] if sample else []
@@ -294,10 +294,13 @@ def _write_if_absent(path: Path, content: bytes) -> None:
         write_new(path, content)
 
 
-def _write_settings(values: dict[str, str], *, outbox: str) -> None:
+def _write_settings(values: dict[str, str], *, outbox: str, receipts: list[str]) -> None:
     """Write the settings, unless an earlier run did, and warn of variables that take precedence over them."""
     if not Path(PROJECT_FILE).exists():
-        Outbox(Path(outbox)).create()
+        created = Outbox(Path(outbox))
+        created.create()
+        # Without the acceptance, a recovery could put back nothing that the new key has signed.
+        created.keep_receipts(receipts)
         values = {**values, "outbox": outbox}
     lines = (
         f"{name} = {json.dumps(value, ensure_ascii=False)}\n" for name, value in values.items()

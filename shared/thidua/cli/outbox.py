@@ -47,10 +47,10 @@ _MISSING_FILE: Final = both(
 _KEY_REJECTED: Final = both(
     "trang không nhận khóa này, nên chưa đối chiếu được hộp gửi với sổ. Hãy kiểm tra origin, kid và key_file trong thidua.toml. "
     "Nếu khóa đã bị thu hồi, hoặc bị mất khi khôi phục sổ, hãy xin cơ quan chủ trì lời mời mới, chạy thidua key join, "
-    "rồi chạy lại lệnh này với cùng hộp gửi: lệnh sẽ nêu các sự kiện bị mất.",
+    "rồi chạy lại lệnh này với --outbox và thư mục hộp gửi cũ: lệnh sẽ nêu các sự kiện bị mất.",
     "the site rejects this key, so the outbox was not compared with the log. Check origin, kid and key_file in thidua.toml. "
     "If the key was revoked, or lost in a restore, ask the authority for a new invitation, run thidua key join, "
-    "and flush the same outbox again: that names any lost events.",
+    "and flush again with --outbox and the old outbox's folder: that names any lost events.",
 )
 
 

@@ -319,6 +319,7 @@ def decrypt(
             )
             show({"owner": seat.place.owner, "needed": False}, [message], as_json=as_json)
             return
+        seat.told.check_not_interrupted()
         counted = recount(seat.told, seat.keys)
         seat.note()
         _note_box(counted)

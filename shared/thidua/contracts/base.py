@@ -289,6 +289,8 @@ class EventData(Value):
     """The first judge version that accepts this type; earlier versions refuse it as unknown."""
     ROLES: ClassVar[tuple[Role, ...]]
     SCOPE: ClassVar[Scope] = Scope.CYCLE
+    SETTLES: ClassVar[bool] = False
+    """Whether the event closes or approves whatever the log then has, so that a missing event can change its effect."""
 
     @classmethod
     def __pydantic_init_subclass__(cls, **_: object) -> None:

@@ -7,6 +7,7 @@ from typing import Final, NamedTuple
 
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
+from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
 from thidua.language import both, concat
@@ -49,6 +50,23 @@ class NoSecretBallotError(RejectError):
         )
 
 
+class InterruptedBallotError(RejectError):
+    """The lost entries may have held another sum of this ballot, and its decryption."""
+
+    remedy = both(
+        "Hai tổng khác nhau của một cuộc bầu làm lộ phiếu. Đề nghị Cụm trưởng hủy cuộc này và tổ chức bỏ phiếu lại.",
+        "Decrypting two sums of one election reveals votes. Ask the chair to void this ballot, and to hold another.",
+    )
+
+    def __init__(self, ballot: str) -> None:
+        super().__init__(
+            both(
+                f"{ballot}: sổ đã được khôi phục sau khi cuộc này mở, nên không giải mã",
+                f"{ballot}: the log was restored after this ballot opened, so it is not decrypted",
+            )
+        )
+
+
 @dataclass(slots=True)
 class ElectionEvents:
     """The events of one secret ballot as recorded in the log, without cross-checks between them."""
@@ -78,11 +96,18 @@ class ElectionEvents:
     void: str | None = None
     destroyed: dict[int, str] = field(default_factory=dict)
     """Each trustee's statement that it destroyed its key share, keyed by trustee number."""
+    was_interrupted: bool = False
+    """Whether a restore came after the opening and before any decryption, so that another sum may have been decrypted."""
 
     @property
     def places(self) -> tuple[Place, ...]:
         """The place of each trustee (key holder) in the election, ordered by trustee number starting at 1."""
         return places(self.draft.trustees)
+
+    def check_not_interrupted(self) -> None:
+        """Raise :class:`InterruptedBallotError` if decrypting could reveal a vote that a restore has lost."""
+        if self.was_interrupted:
+            raise InterruptedBallotError(self.draft.ballot)
 
     def take(self, event: Event) -> None:
         """
@@ -179,6 +204,9 @@ class SecretBallots:
 
     def take(self, event: Event) -> None:
         """Apply a recorded event, ignoring other subjects; raise BallotFaultError as :meth:`ElectionEvents.take` does."""
+        if isinstance(event.data, LogRestored):
+            for ballot in self._ballots.values():
+                ballot.was_interrupted |= ballot.opened is not None and not ballot.decryptions
         if event.subject != self.subject:
             return
         data = event.data

@@ -40,19 +40,16 @@ from services.tools.installation.served.settings import (
     repair_environment,
     service_environment,
 )
-from services.tools.installation.served.site_address import CERTIFICATE, LISTEN
 from services.tools.installation.site_settings import SiteSettings
 from services.tools.installation.stores import Stores
 from thidua.atomic_files import write_whole
 from thidua.cli.answers import note
 from thidua.cli.terminal import echo
 from thidua.file_presence import exists
-from thidua.language import Bilingual, both, concat
-from thidua_server.service.embedded_redis import LOOPBACK
+from thidua.language import both, concat
 
 _START_SECONDS: Final = 300.0
 _POLL_SECONDS: Final = 0.2
-_RESTART_SERVE: Final = Bilingual("khởi động lại thidua serve", "restart thidua serve")
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +61,6 @@ class ServedInstallation:
     needs_operator: bool = False
     has_several_hosts: bool = False
     shell: Mapping[str, str] = field(default_factory=os.environ.copy, repr=False)  # noqa: TID251 - see _run
-    restart: Bilingual = _RESTART_SERVE
 
     @property
     def stores(self) -> Stores:
@@ -110,9 +106,6 @@ class ServedInstallation:
     def check(self, settings: SiteSettings) -> None:  # noqa: ARG002 - any settings will do
         self.folder.check_is_usable()
 
-    def closing_line(self, settings: SiteSettings) -> str | None:
-        return f"{LISTEN}={LOOPBACK}" if CERTIFICATE in settings.values else None
-
     def write_settings(self, settings: SiteSettings) -> None:
         if settings.text:
             write_whole(self.settings_file, settings.text.encode())
@@ -146,6 +139,9 @@ class ServedInstallation:
     def finish(self, text: str | None, *, can_start: bool) -> None:  # noqa: ARG002 - the operator starts it
         echo(text or concat(both("Khởi động", "Start the system"), f": {self.start}"))
         (self.archive / RECOVERY_MARK).unlink(missing_ok=True)
+
+    def await_receipts(self, text: str) -> None:
+        echo(text)
 
     def stop(self) -> None:
         """Do nothing, because the lock proves that it is stopped."""

@@ -37,6 +37,7 @@ from services.tools.keys.replace_keys.progress import Progress, Stage
 from services.tools.keys.replace_keys.signing_keys import fetch_root_keys
 from services.tools.keys.replace_keys.wording import describe_plan, describe_result
 from services.tools.options import DEFAULT_DATA, Data, SameDisk, parse_place
+from services.tools.restoring.steps.unfinished_restore import check_finished
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
@@ -113,6 +114,8 @@ def replace_keys(
         try:
             with system.locked():
                 os.environ.update(system.environment())  # noqa: TID251 - points this process at the installation
+                # This starts the services, which must not run before the lost entries are back.
+                check_finished(system.archive, system.stores.installation)
                 check_copy_place(folder, system.home, same_disk=same_disk)
                 _replace(system, folder, place, root_key, yes=yes)
         except FolderInUseError:

@@ -28,7 +28,9 @@ from services.tools.installation.served.installation import ServedInstallation
 from services.tools.installation.site_settings import SiteSettings
 from services.tools.options import DEFAULT_DATA, Data, PolicyFile
 from services.tools.restoring.options import AcceptFormerKey, Reason
+from services.tools.restoring.putting_back.ending import Collected
 from services.tools.restoring.recover import steps
+from services.tools.restoring.recover.consent import Consent
 from services.tools.restoring.recover.findings import Findings, read_files, read_redis
 from services.tools.restoring.recover.keys_copy import KeysCopy, is_keys_copy, open_keys
 from services.tools.restoring.recover.own_log import InstalledError, verify_own_log
@@ -42,6 +44,7 @@ from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised
 from thidua.cli.verify import EXIT_FAILS
+from thidua.client.receipt_files import read_receipt_files
 from thidua.clock import WallClock
 from thidua.errors import RejectError, ThiduaError
 from thidua.file_presence import exists, is_file
@@ -69,6 +72,23 @@ class KeysNeededError(RejectError):
         self.remedy = with_commands(advice, f"{site.admin} recover {FOLDER}")
 
 
+class NotAwaitingError(RejectError):
+    """Receipts are given for a log that is in use, and so can take no older arrival times."""
+
+    remedy = both(
+        "Chưa ghi gì. Cơ quan đó mở Bàn làm việc hoặc chạy thidua outbox flush, rồi gửi lại hoặc bỏ từng việc bị mất.",
+        "Nothing was written. The office opens its desk or runs thidua outbox flush, and resends or gives up each lost event.",
+    )
+
+    def __init__(self) -> None:
+        super().__init__(
+            both(
+                "Không có lần khôi phục nào đang chờ biên nhận, nên không đưa lại được mục nào nữa.",
+                "No recovery awaits receipts, so no more entries can be put back.",
+            )
+        )
+
+
 class LossNotAcceptedError(ArchiveFaultError):
     """A damaged backup may have entries that the best intact one lacks."""
 
@@ -94,6 +114,7 @@ class LossNotAcceptedError(ArchiveFaultError):
     examples=[
         "thidua recover",
         "thidua recover /mnt/usb/khoa-2026-11-25 /mnt/nas",
+        "thidua recover /mnt/usb/khoa-2026-11-25 --receipts bien-nhan",
         "thidua recover /mnt/usb/khoa-2026-11-25 --rehearse",
     ],
 )
@@ -141,6 +162,47 @@ def recover(
             file_okay=False,
         ),
     ] = None,
+    receipts: Annotated[
+        Path | None,
+        typer.Option(
+            help=both(
+                "Thư mục chứa các tệp biên nhận của các cơ quan, để đưa lại các mục bị mất.",
+                "The folder with the offices' files of receipts, from which lost entries are put back.",
+            ),
+            exists=True,
+        ),
+    ] = None,
+    answered: Annotated[
+        list[str] | None,
+        typer.Option(
+            metavar="CODE",
+            help=both(
+                "Mã của cơ quan đã xác nhận không còn biên nhận nào khác. Có thể nêu nhiều lần.",
+                "The code of an office that has confirmed that it has no other receipts. Can be repeated.",
+            ),
+        ),
+    ] = None,
+    stop_at: Annotated[
+        int | None,
+        typer.Option(
+            min=1,
+            metavar="POSITION",
+            help=both(
+                "Không đưa lại mục ở vị trí này và các mục sau đó.",
+                "Put back neither the entry at this position nor any later one.",
+            ),
+        ),
+    ] = None,
+    without_receipts: Annotated[
+        bool,
+        typer.Option(
+            "--without-receipts",
+            help=both(
+                "Không chờ biên nhận: bỏ hẳn các mục bị mất và mở trang.",
+                "Await no receipts: give up the lost entries, and open the site.",
+            ),
+        ),
+    ] = False,
     rehearse: Annotated[
         bool,
         typer.Option(
@@ -205,10 +267,19 @@ def recover(
         else ServedInstallation(DataFolder(data.expanduser().resolve()))
     )
     with exit_on_error(), ExitStack() as stack:
-        consent = steps.Consent(validate_reason(reason), accept_loss, accept_former_key)
+        collected = _read_collected(receipts, answered or [], stop_at, is_waived=without_receipts)
+        consent = Consent(
+            validate_reason(reason),
+            accept_loss,
+            accept_former_key,
+            collected=collected,
+            skips_questions=yes,
+        )
         named, backup = _sort_paths(site, keys, backup)
         findings = Findings() if rehearse else _look_at(site)
         if findings.is_whole and findings.settings is not None and not (backup or vault):
+            if receipts is not None:
+                raise NotAwaitingError
             _leave_as_it_is(site)
             return
         copy = _open_keys(stack, site, named, policy, is_rehearsal=rehearse)
@@ -258,9 +329,31 @@ def recover(
                 "--accept-former-key": accept_former_key,
             }
             again = _list_arguments(named, backup, paths, flags)
-            steps.Recovery(site, copy, named, plan, consent, request.own_log, scratch, again).run()
+            with_keys = _list_arguments(named, None, {}, {"--without-root-key": without_root_key})
+            own_log = request.own_log
+            steps.Recovery(
+                site, copy, named, plan, consent, own_log, scratch, again, with_keys
+            ).run()
     if rehearse:
         _end_rehearsal(plan)
+
+
+def _read_collected(
+    folder: Path | None, answered: list[str], stop_at: int | None, *, is_waived: bool
+) -> Collected | None:
+    """Return the offices' receipts, which may be waived, or ``None`` if the recovery is to wait for them."""
+    if folder is not None and is_waived:
+        raise typer.BadParameter(
+            both("không dùng cùng --receipts", "cannot be given with --receipts"),
+            param_hint="--without-receipts",
+        )
+    if folder is not None:
+        return Collected(read_receipt_files([folder]), answered, stop_at)
+    if answered or stop_at is not None:
+        raise typer.BadParameter(
+            both("cần --receipts", "needs --receipts"), param_hint="--answered, --stop-at"
+        )
+    return Collected() if is_waived else None
 
 
 def _sort_paths(
@@ -345,7 +438,7 @@ def _set_environment(keys: KeysCopy, settings: SiteSettings, *, is_alone: bool) 
             os.environ[f"{name}_FILE"] = file
 
 
-def _show(plan: Plan, consent: steps.Consent, *, is_rehearsal: bool) -> None:
+def _show(plan: Plan, consent: Consent, *, is_rehearsal: bool) -> None:
     lines = [*plan.describe(WallClock().now())]
     heading = both("KHÔI PHỤC THỬ", "REHEARSAL")
     if not is_rehearsal:
@@ -358,7 +451,7 @@ def _show(plan: Plan, consent: steps.Consent, *, is_rehearsal: bool) -> None:
 
 
 def _agree_on(
-    plan: Plan, site: Installation, consent: steps.Consent, *, yes: bool, has_named_backup: bool
+    plan: Plan, site: Installation, consent: Consent, *, yes: bool, has_named_backup: bool
 ) -> bool:
     """Show the plan and ask, unless it only finishes an earlier run. Return whether there is anything to do."""
     found = plan.findings
@@ -378,6 +471,8 @@ def _agree_on(
                 f"to entry {found.end}, which the backup does not continue",
             )
             raise InstalledError(site.archive, why)
+        if consent.collected is not None and consent.collected.files:
+            raise NotAwaitingError
         _leave_as_it_is(site)
         return False
     _show(plan, consent, is_rehearsal=False)

@@ -11,7 +11,6 @@ from pydantic import BaseModel, ValidationError
 from services.common.installation.suggestions import FOLDER, with_commands
 from thidua.language import both, concat
 lazy from services.tools.installation.protocol import Installation
-lazy from services.tools.installation.site_settings import SiteSettings
 
 _LISTED_KEYS: Final = 10
 
@@ -21,7 +20,7 @@ class Outcome(BaseModel):
 
     since: str
     """The time from which entries may be lost, as the operator reads it."""
-    stage: Literal["restoring", "restored", "starting"] = "starting"
+    stage: Literal["restoring", "awaiting", "restored", "starting"] = "starting"
     is_new_machine: bool = True
     has_older_addresses: bool = True
     """Whether the mail addresses are those of a backup."""
@@ -36,6 +35,13 @@ class Outcome(BaseModel):
     """The offices' keys that the lost entries are known to have registered."""
     arguments: list[str] = []
     """Those of the command, with which the status names it if it is interrupted."""
+    origin: str = ""
+    reason: str = ""
+    kept: int = 0
+    """The last position of the restored log, while the recovery awaits receipts."""
+    has_ended: bool = False
+    """Whether the entries that go back have been written."""
+    undone_removals: list[str] = []
 
     @classmethod
     def read(cls, path: Path) -> Self | None:
@@ -65,11 +71,44 @@ class Surroundings:
     copy_with_root_key: str | None
 
 
+def describe_waiting(site: Installation, outcome: Outcome) -> Iterator[str]:
+    """Yield the steps that lead from the notice to an open site."""
+    yield both(
+        f"CHƯA XONG: có thể đã mất các mục ghi từ {outcome.since}, nên trang chỉ hiện thông báo.",
+        f"NOT FINISHED: entries since {outcome.since} may be lost, so the site shows only a notice.",
+    )
+    steps = [
+        both(
+            "Đề nghị mọi cơ quan gửi tệp biên nhận: cán bộ mở địa chỉ thường dùng trên từng máy đã ký và bấm Lưu tệp biên nhận; phần mềm chạy thidua outbox receipts.",
+            "Ask every office for its receipts: staff open the usual address on each device that has signed, and choose Save the receipts; programs run thidua outbox receipts.",
+        ),
+        with_commands(
+            both(
+                f"Gom các tệp vào một thư mục, rồi nêu thư mục đó thay cho {FOLDER}. Lệnh cho xem kế hoạch và hỏi trước khi ghi:",
+                f"Collect the files in one folder, and give it as {FOLDER}. The command shows its plan, and asks before it writes:",
+            ),
+            f"{site.admin} recover {shlex.join(outcome.arguments)}",
+        ),
+    ]
+    if not site.is_started:
+        show = both(
+            "Bật thông báo ở địa chỉ cũ, nếu chưa bật",
+            "Show the notice at the old address, unless it runs",
+        )
+        steps.insert(0, concat(show, f": {site.start}"))
+    for number, step in enumerate(steps, 1):
+        yield concat(f"{number}. ", step)
+    yield both(
+        "Nếu máy chủ bị lấy cắp, hoặc muốn bỏ hẳn các mục đó, hãy dùng --without-receipts thay cho --receipts.",
+        "If the server was stolen, or you mean to give those entries up, use --without-receipts instead of --receipts.",
+    )
+
+
 def describe_next_steps(
-    site: Installation, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
+    site: Installation, outcome: Outcome, surroundings: Surroundings
 ) -> Iterator[str]:
     steps = [
-        *_before_opening(site, settings, outcome, surroundings),
+        *_first_steps(site, outcome, surroundings),
         *_afterwards(site, outcome, surroundings),
     ]
     if not outcome.may_have_lost:
@@ -93,16 +132,20 @@ def list_keys(kids: Sequence[str]) -> str:
     return ", ".join(kids[:_LISTED_KEYS]) + (f" (+{others})" if others > 0 else "")
 
 
-def _before_opening(
-    site: Installation, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
-) -> Iterator[str]:
+def _first_steps(site: Installation, outcome: Outcome, surroundings: Surroundings) -> Iterator[str]:
     if not outcome.can_start:
         yield both(
             f"Bản sao thiếu khóa nên hệ thống chưa khởi động được. Hãy chạy {site.admin} log replace-keys --yes",
             f"The copy lacks keys, so the system cannot start yet. Run {site.admin} log replace-keys --yes",
         )
     if not outcome.can_start or not site.is_started:
-        yield concat(both("Khởi động", "Start the system"), f": {site.start}")
+        start = both("Khởi động", "Start the system")
+        if outcome.has_ended and outcome.can_start:
+            start = both(
+                "Nếu đang bật thông báo thì hệ thống tự khởi động. Nếu không, hãy khởi động",
+                "If the notice is running, the system now starts by itself. Otherwise start it",
+            )
+        yield concat(start, f": {site.start}")
     if not outcome.may_have_lost:
         if outcome.has_older_addresses:
             yield both(
@@ -110,7 +153,6 @@ def _before_opening(
                 "Repeat the erasures and unsubscriptions of mail addresses since the last backup.",
             )
         return
-    yield _describe_closure(site, settings)
     if outcome.lacks_staff_key:
         yield _describe_invitation(site, surroundings)
     if not outcome.announced:
@@ -118,28 +160,20 @@ def _before_opening(
             "Nếu các trang cảnh báo sổ đã được khôi phục, cơ quan chủ trì chọn “Ghi nhận việc khôi phục sổ” trên Bàn làm việc.",
             "If the pages warn of a restore, the authority chooses “Record the restore” at its desk.",
         )
-    yield both(
-        f"Làm lại mọi việc thu hồi khóa, mã, giấy mời và việc gỡ, xóa nội dung từ {outcome.since}, vì chúng đã có hiệu lực trở lại. Áp dụng lại phiên bản xét mới, nếu đã áp dụng sau lúc đó.",
-        f"Repeat every revocation, takedown and erasure since {outcome.since}, because the restore has undone them. Also repeat an activation of a judge version since then.",
+    repeat = both(
+        f"Làm lại ngay những việc thu hồi, gỡ, xóa từ {outcome.since} mà không có biên nhận nào đưa lại được, như việc làm bằng lệnh trên máy chủ và việc xóa địa chỉ thư.",
+        f"At once repeat the revocations, takedowns and erasures since {outcome.since} that no receipt has brought back, such as those by commands on the server, and of mail addresses.",
     )
+    yield with_commands(repeat, *outcome.undone_removals)
     if outcome.former_key:
         yield both(
             "Bản sao lưu này có trước lần thay khóa: hãy làm lại các bước của lần thay đó.",
             "This backup predates a replacement of the keys: repeat the steps of that replacement.",
         )
-    yield both(
-        "Cơ quan chủ trì ghi lại đơn vị nào thực sự đã trễ hạn, rồi gia hạn những hạn đã qua kể từ lúc đó.",
-        "The authority notes which units really were late, and then extends the deadlines that have passed since then.",
-    )
-    yield _describe_opening(site, settings)
     yield _describe_lost_keys(outcome)
     yield both(
-        "Những gì ký bằng khóa vừa thu hồi lại cũng không gửi lại được (KEY_EXPIRED); đơn vị nhập lại bằng khóa khác.",
-        "Nor can what a key signed be resent once it is revoked again (KEY_EXPIRED); its office enters that anew with another key.",
-    )
-    yield both(
-        "Đề nghị gửi lại phần bị mất. Trước hết, cán bộ mở Bàn làm việc bằng trình duyệt đã ký. Sau đó các phần mềm chạy thidua outbox flush: cơ quan chủ trì, Cụm trưởng, các đơn vị. Lặp lại đến khi không còn việc nào chờ. Việc nào bị từ chối thì nhập lại; chưa xong thì kết quả trên trang chưa đúng.",
-        "Have the lost events resent. First, staff open the desk in the browser that signed. Then programs run thidua outbox flush: the authority's, the chairs', the units'. Repeat this until no event waits. What is refused must be entered again; until then, the site's results are incomplete.",
+        "Đề nghị mọi cơ quan mở Bàn làm việc và chạy thidua outbox flush. Ở đó nêu những việc còn mất, để từng cơ quan gửi lại hoặc bỏ.",
+        "Ask every office to open its desk and to run thidua outbox flush. Those name what is still lost, which the office resends or gives up.",
     )
 
 
@@ -156,37 +190,12 @@ def _describe_invitation(site: Installation, surroundings: Surroundings) -> str:
 
 def _describe_lost_keys(outcome: Outcome) -> str:
     step = both(
-        f"Khóa được đăng ký từ {outcome.since} không còn trong sổ (KEY_UNKNOWN), nên không gửi lại được những gì đã ký bằng khóa đó. Cơ quan chủ trì mời lại các đơn vị, cán bộ này, và họ nhập lại các việc đã mất.",
-        f"A key that was registered since {outcome.since} is unknown again (KEY_UNKNOWN), so what it signed cannot be resent. The authority invites those units and people again, and they enter the lost acts anew.",
+        f"Khóa được đăng ký từ {outcome.since} mà không được đưa lại thì không còn trong sổ (KEY_UNKNOWN); cơ quan chủ trì mời lại người giữ khóa.",
+        f"A key that was registered since {outcome.since}, and was not put back, is unknown again (KEY_UNKNOWN); the authority invites its holder again.",
     )
     if not outcome.lost_keys:
         return step
     return concat(step, " ", both("Trong số đó", "Among them"), f": {list_keys(outcome.lost_keys)}")
-
-
-def _describe_closure(site: Installation, settings: SiteSettings) -> str:
-    if site.closing_line(settings) is None:
-        return both(
-            "Trang chỉ nghe ở 127.0.0.1. Nếu có proxy riêng phía trước, chưa bật proxy đó; từ máy khác, vào trang qua ssh -L.",
-            "The site listens on 127.0.0.1 only. If a proxy of your own belongs in front of it, leave that off; from another machine, use ssh -L.",
-        )
-    return both(
-        "Trang tạm thời chỉ nghe ở 127.0.0.1, vì khóa đã thu hồi lại dùng được và các Bàn làm việc sẽ gửi lại ngay. Từ máy khác, vào trang qua ssh -L.",
-        "For now the site listens on 127.0.0.1 only, because revoked keys work again and desks resend at once. From another machine, use ssh -L.",
-    )
-
-
-def _describe_opening(site: Installation, settings: SiteSettings) -> str:
-    line = site.closing_line(settings)
-    if line is None:
-        return both(
-            "Xong các việc trên mới bật proxy, nếu có.",
-            "Only then turn your proxy on, if you have one.",
-        )
-    return both(
-        f"Mở lại trang: xóa dòng cuối, {line}, của {site.settings_name}, rồi {site.restart.vi}.",
-        f"Open the site: delete the last line, {line}, of {site.settings_name}, and {site.restart.en}.",
-    )
 
 
 def _afterwards(site: Installation, outcome: Outcome, surroundings: Surroundings) -> Iterator[str]:

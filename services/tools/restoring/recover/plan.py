@@ -224,7 +224,7 @@ class Plan:
             return
         defaults = both("không có tệp; dùng giá trị mặc định", "no file; the defaults apply")
         yield _row("thiết lập", "settings", self.settings.name or defaults)
-        for name, value in self.settings.closed_by(None).values.items():
+        for name, value in self.settings.values.items():
             # The restore decides who may read, whatever the old settings say.
             if name != ACCESS and self.usual_settings.get(name) != value:
                 yield redact_secrets(f"    {name}={single_line(value)}")
@@ -270,8 +270,8 @@ class Plan:
         if self.lost_keys:
             kids = list_keys(self.lost_keys)
             yield "  ! " + both(
-                f"Các khóa sau chỉ được đăng ký trong phần bị mất: {kids}. Phải mời lại người giữ khóa và nhập lại những gì họ đã ký.",
-                f"Only the lost entries registered these keys: {kids}. Their holders must be invited again, and enter anew what they signed.",
+                f"Các khóa sau chỉ được đăng ký trong phần bị mất: {kids}. Nếu biên nhận không đưa lại được các khóa đó, phải mời lại người giữ khóa.",
+                f"Only the lost entries registered these keys: {kids}. Unless receipts bring them back, their holders must be invited again.",
             )
 
     def _describe_loss(self) -> Iterator[str]:

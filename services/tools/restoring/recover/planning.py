@@ -268,7 +268,9 @@ def _choose_if_any(
 ) -> Choice | None:
     """Return the best backup, or ``None`` if the machine's log or the commit point can do without one."""
     found = request.findings
-    if found.has_log and found.mark is not None and found.mark.stage != "restoring":
+    stage = found.mark.stage if found.has_log and found.mark else "restoring"
+    # While the recovery awaits receipts, a newer backup may still turn up.
+    if stage != "restoring" and not (stage == "awaiting" and request.backup):
         return None
     tolerated: tuple[type[Exception], ...] = ()
     if request.backup is None and (found.has_log or has_commit_point):

@@ -16,7 +16,7 @@ def choose_settings(site: Installation | None, given: Path | None, default: Path
             return SiteSettings()
         return SiteSettings.read(given or default)
     own = replace(SiteSettings.read(site.settings_file), name=site.settings_name)
-    if given and SiteSettings.read(given).values != own.closed_by(None).values:
+    if given and SiteSettings.read(given).values != own.values:
         fault = both(
             f"máy này đã có thiết lập khác với {given}; hãy bỏ --settings, hoặc xóa tệp này",
             f"this machine already has other settings than {given}; leave out --settings, or delete this file",

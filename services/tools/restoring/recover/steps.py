@@ -14,12 +14,17 @@ from services.caretaker.backups.settings import BackupSettings
 from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.installation.scratch import folder_for_keys
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE
+from services.common.installation.suggestions import FOLDER
 from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
 from services.tools.installation.protocol import Installation
 from services.tools.installation.provisioning.secrets_folder import FOUNDING
 from services.tools.restoring.recover.findings import Findings, read_files, read_redis
-from services.tools.restoring.recover.next_steps import Outcome, describe_next_steps
+from services.tools.restoring.recover.next_steps import (
+    Outcome,
+    describe_next_steps,
+    describe_waiting,
+)
 from services.tools.restoring.recover.own_log import (
     check_redis_belongs,
     last_arrival,
@@ -27,6 +32,7 @@ from services.tools.restoring.recover.own_log import (
     refill,
     verify_own_log,
 )
+from services.tools.restoring.recover.receipts_step import end_recovery
 from services.tools.restoring.recover.rehearsal_stores import temporary_stores
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.recover.surroundings import survey
@@ -41,7 +47,7 @@ from thidua.errors import RejectError, ThiduaError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join
 lazy from services.caretaker.backups.verified_log import LogToRestore
-lazy from services.tools.installation.site_settings import SiteSettings
+lazy from services.tools.restoring.recover.consent import Consent
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 lazy from services.tools.restoring.recover.plan import Plan
 
@@ -63,22 +69,12 @@ class MachineChangedError(RejectError):
 
 
 @dataclass(frozen=True, slots=True)
-class Consent:
-    """What the operator has allowed beyond the plan, and her reason for the log."""
-
-    reason: str
-    loss: bool
-    former_key: bool
-    heartbeat_matches: bool = False
-
-
-@dataclass(frozen=True, slots=True)
 class Recovery:
     """
     A plan that the operator has agreed to.
 
     ``own_log`` is the machine's verified archive, if it has one. ``named_keys`` is the copy that she gave,
-    and ``arguments`` repeat her command.
+    and ``arguments`` repeat her command. ``key_arguments`` are those of them that she needs again with the receipts.
     """
 
     site: Installation
@@ -89,6 +85,7 @@ class Recovery:
     own_log: LogToRestore | None
     scratch: Path
     arguments: list[str]
+    key_arguments: list[str]
 
     def run(self) -> None:
         """Install the keys and settings that are missing, and bring back the log and the vault."""
@@ -111,14 +108,44 @@ class Recovery:
                 lost_keys = sorted({*outcome.lost_keys, *self.plan.lost_keys})
                 keys = {"lacks_staff_key": self.plan.lacks_staff_key, "lost_keys": lost_keys}
                 outcome = outcome.model_copy(update=keys)
-            outcome = self._mark(outcome, stage="restoring", arguments=self.arguments)
-            # Closed from the start, so that no interruption leaves the site open.
-            closed = self.plan.settings.closed_by(site.closing_line(self.plan.settings))
-            with site.prepared(self._install_keys, closed) as variables:
+            if self.plan.may_lose or outcome.stage != "awaiting":
+                outcome = self._mark(outcome, stage="restoring", arguments=self.arguments)
+            with site.prepared(self._install_keys, self.plan.settings) as variables:
                 os.environ.update(variables)
                 with self._undone_if_refused():
                     outcome = self._bring_back_log(outcome)
-                self._finish(self._mark(outcome, stage="restored"), closed)
+                _restore_vault(self.plan.vault, os.environ)
+                if self._awaits_receipts and outcome.may_have_lost and not outcome.has_ended:
+                    outcome = self._collect(outcome)
+                if outcome.stage == "awaiting" and not outcome.has_ended:
+                    site.await_receipts(join("\n", ("", *describe_waiting(site, outcome))))
+                else:
+                    self._finish(self._mark(outcome, stage="restored"))
+
+    @property
+    def _awaits_receipts(self) -> bool:
+        # A sandbox has no arrival times of its own to keep.
+        return not self.plan.origin.startswith("sandbox/")
+
+    def _collect(self, outcome: Outcome) -> Outcome:
+        """Mark the recovery as waiting, and end it if the operator has given receipts or goes on without them."""
+        site = self.site
+        found = read_files(site)
+        if outcome.stage != "awaiting":
+            outcome = self._mark(
+                outcome,
+                stage="awaiting",
+                origin=self.plan.origin,
+                kept=read_redis(site, found.sealed).tail,
+                reason=self.consent.reason,
+                arguments=[*self.key_arguments, "--receipts", FOLDER],
+            )
+        if self.consent.collected is None:
+            return outcome
+        log = None if self.plan.may_lose else self.own_log
+        log = log or verify_own_log(site.stores, found, self.keys)
+        assert log is not None  # noqa: S101 - the restore has written an archive
+        return end_recovery(site, log, outcome, self.consent, self._root_key)
 
     def _install_keys(self, secrets: Path) -> None:
         self.keys.install(secrets)
@@ -133,7 +160,6 @@ class Recovery:
             yield
         except ThiduaError:
             if self.plan.findings.is_whole and unfinished_position(self.site.archive) is None:
-                self.site.write_settings(self.plan.settings)
                 (self.site.archive / RECOVERY_MARK).unlink()
             raise
 
@@ -168,6 +194,7 @@ class Recovery:
             outcome,
             since="?" if since is None else format_moment(since),
             may_have_lost=True,
+            has_ended=False,
             has_older_addresses=not has_addresses(self.site.stores.root / "notifications"),
         )
         result = _restore(
@@ -177,6 +204,7 @@ class Recovery:
             self.site.secrets / FOUNDING,
             root_key=self._root_key or self.scratch / "no-root-key.pem",
             replaces_log=True,
+            awaits_receipts=self._awaits_receipts,
             is_commit_point_whole=self.consent.heartbeat_matches
             and self.plan.heartbeat is not None,
             report=partial(_format_report, both("ĐÃ KHÔI PHỤC", "RESTORED")),
@@ -190,8 +218,9 @@ class Recovery:
         assert log is not None  # noqa: S101 - the machine has an archive
         had_lost = outcome.may_have_lost
         since = outcome.since if had_lost else last_arrival(log)
-        outcome = self._mark(outcome, since=since, may_have_lost=True)
-        has_lost, is_announced = refill(self.site.stores, log, self.consent.reason, self._root_key)
+        outcome = self._mark(outcome, since=since, may_have_lost=True, has_ended=False)
+        root_key = None if self._awaits_receipts else self._root_key
+        has_lost, is_announced = refill(self.site.stores, log, self.consent.reason, root_key)
         changes = {"may_have_lost": has_lost or had_lost, "announced": is_announced}
         return outcome.model_copy(update=changes)
 
@@ -199,15 +228,11 @@ class Recovery:
     def _root_key(self) -> Path | None:
         return self.keys.root_key if self.plan.uses_root_key else None
 
-    def _finish(self, outcome: Outcome, closed: SiteSettings) -> None:
+    def _finish(self, outcome: Outcome) -> None:
         site = self.site
-        _restore_vault(self.plan.vault, os.environ)
-        if not outcome.may_have_lost:
-            # An earlier recovery may have closed the site, and only its operator opens that.
-            was_interrupted = self.plan.findings.mark is not None
-            site.write_settings(closed.closed_by(None) if was_interrupted else self.plan.settings)
-        surroundings = survey(site, closed, self.keys, self.named_keys, self.plan.commit_folder)
-        steps = describe_next_steps(site, closed, outcome, surroundings)
+        settings = self.plan.settings
+        surroundings = survey(site, settings, self.keys, self.named_keys, self.plan.commit_folder)
+        steps = describe_next_steps(site, outcome, surroundings)
         self._mark(outcome, stage="starting")
         site.finish(join("\n", ("", *steps)), can_start=outcome.can_start)
 

@@ -4,7 +4,7 @@ import asyncio
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, redirect_stdout
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -45,6 +45,7 @@ from services.tools.installation.key_files.key_checks import (
 )
 from services.tools.installation.key_files.log_key_trust import FormerKeyError
 from services.tools.restoring.steps.committed_log import (
+    commit_entries,
     configured_commit_point,
     fill_redis,
     require_commit_point,
@@ -97,7 +98,7 @@ from thidua.log import Names
 from thidua.ownership import copy_owner
 from thidua.tlog.tiles import TileFolder
 from thidua_server.redis_log.redis_log import RedisLog
-from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
+from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.stream_reader import new_client, wait_for_redis
 lazy from services.caretaker.backups.manifest import Manifest
 lazy from thidua.tlog.notes import NoteSigner
@@ -126,6 +127,7 @@ def run_restore(
     is_rehearsal: bool = False,
     replaces_log: bool = False,
     is_commit_point_whole: bool = True,
+    awaits_receipts: bool = False,
     report: Callable[[dict[str, Any]], Iterable[str]] | None = None,
 ) -> dict[str, Any]:
     """
@@ -134,7 +136,8 @@ def run_restore(
     *root_key* is a file that is not among the keys in *home*. A rehearsal only reads the commit point and the
     witnesses, and a longer log there does not stop it. With *replaces_log*, the system need not be empty: the
     caller has found that the backup has all of its entries. Its evidence files and mail addresses stay. Unless
-    *is_commit_point_whole*, the log may have gone on without it, and so the restore is recorded.
+    *is_commit_point_whole*, the log may have gone on without it, and so the restore is recorded. If it
+    *awaits_receipts*, it is only marked, because the record must follow the entries that are put back.
     """
     if backup is not None or accept_loss:
         reason = validate_reason(reason)
@@ -216,7 +219,7 @@ def run_restore(
             settings,
             home,
             keys,
-            checked_keys,
+            replace(checked_keys, root=None) if awaits_receipts else checked_keys,
             reason,
             accept_loss,
             verify,
@@ -418,11 +421,7 @@ class _RestorePlan:
         restoration, committed = self.restoration, self.restoration.kept.position
         self.checked_keys.add_final_entries(restoration, self.snapshot, self.reason, now_ms)
         if self.commit_point is not None:
-            batch = Batch(committed + 1, tuple(raw for _, raw in restoration.entries(committed)))
-            if batch.entries and self.commit_point.commit(batch) != batch:
-                raise CommitPointError(
-                    "một máy khác vẫn đang ghi sổ này", "another machine is still writing this log"
-                )
+            commit_entries(self.commit_point, restoration, committed)
             if self.is_closed:
                 self.commit_point.reopen()
 

@@ -8,7 +8,7 @@ from thidua.errors import RetryError, SettingsError, StopError
 from thidua.language import both, english
 from thidua.log import read_entry
 from thidua.tlog.faults import ArchiveFaultError
-from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
 from thidua_server.service.committing_log import CommittingLog
 from thidua_server.service.settings import Settings
 from thidua_server.service.whole_log import SealedFolder
@@ -86,6 +86,15 @@ def read_committed_entries(
     # Only the first upload of an existing log can end between an event and those derived from it.
     if not position or next(remaining, None) or restoration.rejudging.missing():
         raise CommitPointBehindError(commit_point, position)
+
+
+def commit_entries(commit_point: CommitPoint, restoration: LogToRestore, after: int) -> None:
+    """Write the entries of *restoration* that follow position *after* to the commit point, as one batch."""
+    batch = Batch(after + 1, tuple(raw for _, raw in restoration.entries(after)))
+    if batch.entries and commit_point.commit(batch) != batch:
+        raise CommitPointError(
+            "một máy khác vẫn đang ghi sổ này", "another machine is still writing this log"
+        )
 
 
 async def fill_redis(

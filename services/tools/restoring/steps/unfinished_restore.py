@@ -1,7 +1,6 @@
 """The mark of a restore that has begun to write, by which the next one may replace what it left."""
 
 import json
-from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
@@ -9,8 +8,6 @@ from services.archive.store import PUBLIC
 from services.caretaker.backups.verified_log import NotRestoredError
 from services.common.installation.recovery_mark import (
     RECOVERY_MARK,
-    RUN_AGAIN,
-    UNFINISHED,
     RecoveryMark,
 )
 from services.common.installation.suggestions import Installation, with_commands
@@ -35,16 +32,16 @@ MARK: Final = "unfinished-restore.json"
 class RestoreUnfinishedError(StopError):
     """A start has found what an interrupted restore or recovery left."""
 
-    def __init__(self, installation: Installation, arguments: Sequence[str]) -> None:
-        super().__init__(UNFINISHED)
-        self.remedy = with_commands(RUN_AGAIN, installation.recover_command(*arguments))
+    def __init__(self, installation: Installation, mark: RecoveryMark) -> None:
+        super().__init__(mark.problem)
+        self.remedy = with_commands(mark.advice, installation.recover_command(*mark.arguments))
 
 
 def check_finished(archive: Path, installation: Installation) -> None:
     """Raise :class:`RestoreUnfinishedError` if the system of *archive* must not start yet."""
     mark = RecoveryMark.read(archive)
     if (mark and not mark.allows_start) or unfinished_position(archive) is not None:
-        raise RestoreUnfinishedError(installation, mark.arguments if mark else ())
+        raise RestoreUnfinishedError(installation, mark or RecoveryMark(stage="restoring"))
 
 
 def begin_restore(archive: Path, position: int) -> None:

@@ -63,6 +63,7 @@ from services.tools.restoring.repair.lost_entries import check_log_length
 from services.tools.restoring.repair.start import check_files
 from services.tools.restoring.steps.unfinished_restore import RestoreUnfinishedError, check_finished
 from services.tools.running.serve.access import choose_mode, settle_mode
+from services.tools.running.serve.awaiting import serve_notice
 from services.tools.running.serve.genesis import describe_checkout, ensure_log
 from services.tools.running.serve.place_warning import describe_unreachable_place
 from services.tools.running.serve.supervisor import Supervisor
@@ -222,6 +223,11 @@ def serve(
         wait_for_clock(_print_status)
         FORK_SERVER.fork_from_this_process()
         while True:
+            while (mark := RecoveryMark.read(folder.archive_dir)) and mark.awaits_receipts:
+                address = site_address(read_settings(folder) | network, port)
+                lock.close()
+                serve_notice(folder, mark, address, _print_status)
+                lock.enter_context(resuming(folder))
             with _exit_on_damage(damage_exit_code):
                 port = _serve_until_paused(folder, port, identity, network, access)
             _print_status(both("Tạm dừng cho một lệnh vận hành", "paused for an operator command"))
@@ -364,7 +370,7 @@ def _explain_stop(folder: DataFolder) -> None:
     stores = Stores.from_environment(repair_environment(folder))
     loss = describe_loss(stores, may_ask_redis=False)
     if mark := RecoveryMark.read(folder.archive_dir):
-        unfinished = RestoreUnfinishedError(stores.installation, mark.arguments)
+        unfinished = RestoreUnfinishedError(stores.installation, mark)
         loss = concat(unfinished, "\n", unfinished.printed_advice())
     if loss:
         echo(concat(both("KHÔNG CHẠY", "NOT RUNNING"), "\n", loss))

@@ -240,6 +240,7 @@ class ScoresAccepted(EventData):
 
     TYPE: ClassVar[str] = "thidua.ballots.scores-accepted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
+    SETTLES: ClassVar[bool] = True
     conference: Slug
     ranking: Version
 
@@ -271,6 +272,7 @@ class RankingApproved(EventData):
 
     TYPE: ClassVar[str] = "thidua.ballots.ranking-approved.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING, Role.CHAIR, Role.DEPUTY)
+    SETTLES: ClassVar[bool] = True
     conference: Slug | None = None
     ranking: Version
 
@@ -370,6 +372,7 @@ class ConferenceClosed(EventData):
 
     TYPE: ClassVar[str] = "thidua.ballots.conference-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
+    SETTLES: ClassVar[bool] = True
     conference: Slug
 
     @classmethod

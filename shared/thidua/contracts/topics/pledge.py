@@ -273,6 +273,7 @@ class PledgeSent(EventData):
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-sent.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    SETTLES: ClassVar[bool] = True
     version: Annotated[int, Field(ge=1)]
     document: Sha256 | None = None
 

@@ -501,6 +501,7 @@ class ScoringClosed(EventData):
 
     TYPE: ClassVar[str] = "thidua.units.scoring-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    SETTLES: ClassVar[bool] = True
     note: Text | None = None
 
     @classmethod

@@ -309,6 +309,7 @@ class RollCallClosed(EventData):
     TYPE: ClassVar[str] = "thidua.ballots.roll-call-closed.v1"
     SINCE: ClassVar[int] = 7
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
+    SETTLES: ClassVar[bool] = True
     ballot: Slug
 
     @classmethod
@@ -403,6 +404,7 @@ class BoxSealed(EventData):
 
     TYPE: ClassVar[str] = "thidua.ballots.box-sealed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
+    SETTLES: ClassVar[bool] = True
     ballot: Slug
 
     @classmethod

@@ -69,6 +69,7 @@ class CycleClosed(EventData):
 
     TYPE: ClassVar[str] = "thidua.units.cycle-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    SETTLES: ClassVar[bool] = True
     reason: Reason | None = None
 
     @classmethod

@@ -2,6 +2,7 @@
 
 import re
 import shutil
+from dataclasses import replace
 
 import pytest
 from playwright.sync_api import expect
@@ -175,3 +176,18 @@ def test_one_sum_is_decrypted_with_one_text_and_no_second_sum(device):
 
     assert len(site.decryptions) >= 2
     assert len(set(site.decryptions)) == 1
+
+
+def test_a_ballot_that_a_restore_interrupted_is_not_decrypted(device, command):
+    page, site = device
+    log = Forgery(site).open().vote()
+    log.signers["authority"] = replace(site.publisher("BVHTTDL"), heads={})
+    restore = {"position": len(log.raw), "reason": "Mất máy chủ"}
+    log.write("authority", "thidua.units.log-restored.v1", restore, "BVHTTDL")
+
+    offer(page, site, log.close().add_up())
+    exit_code, printed = command("trustee", "decrypt")
+
+    is_refused(page, "restore")
+    assert (exit_code, "void this ballot" in printed) == (3, True)
+    assert site.decryptions == []

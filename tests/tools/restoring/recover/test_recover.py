@@ -61,7 +61,6 @@ FUTURE, OLDER, NEWEST = (
 )
 CLERK = f"{AUTHORITY}/van-thu"
 TLS = "THIDUA_TLS_CERTIFICATE=chain.pem\n"
-CLOSED = "THIDUA_LISTEN=127.0.0.1"
 KILLED_AT = """
 import importlib, os, signal, sys
 from thidua.cli.app import main
@@ -132,8 +131,10 @@ def new(lost, tmp_path):
 
 
 def recover(machine, *arguments, typed="", keys=None, **environment):
+    """Run the command for an office that has no receipts. ``test_receipts.py`` has those that wait for them."""
     return thidua(
         *("recover", keys or machine.keys, *arguments, "--data", machine.data),
+        "--without-receipts",
         typed=typed,
         THIDUA_LANGUAGE="en",
         TMPDIR=str(machine.folder / "scratch"),
@@ -197,7 +198,7 @@ def test_an_encrypted_copy_and_a_folder_give_a_working_site_without_the_root_key
     declined = recover(new, *options, keys=keys, typed=f"{PASSPHRASE}\n\n")
     assert (wrong.returncode, "wrong passphrase" in wrong.stderr) == (1, True)
     assert (declined.returncode, new.data.exists()) == (1, False)
-    output = succeeded(recover(new, *options, keys=keys, typed=f"{PASSPHRASE}\ny\n"))
+    output = succeeded(recover(new, *options, keys=keys, typed=f"{PASSPHRASE}\ny\ny\n"))
 
     plan, _, steps = output.partition("WHAT REMAINS TO DO")
     for fact in (ORIGIN, NEWEST, "THIDUA_BACKUP_DIR=/mnt/nas", "must stay stopped"):
@@ -205,8 +206,7 @@ def test_an_encrypted_copy_and_a_folder_give_a_working_site_without_the_root_key
     for step in (
         "thidua serve --data",
         "revocation",
-        "deadlines",
-        "resent",
+        "outbox flush",
         "confirm-folder",
         "stolen",
         "--access public",
@@ -345,9 +345,7 @@ def test_the_status_of_a_machine_with_a_loss_names_recover(lost, new, parts):
     assert (status.returncode, f"{new.data} recover" in status.stdout) == (1, True)
 
 
-def test_the_bucket_that_the_copy_names_is_used_and_the_site_stays_on_loopback(
-    lost, new, bucket_url
-):
+def test_the_bucket_that_the_copy_names_is_used_with_the_given_settings(lost, new, bucket_url):
     upload(new, bucket_url)
     settings = new.folder / "other.env"
     settings.write_text(f"THIDUA_ACCESS=public\n{TLS}")
@@ -355,8 +353,7 @@ def test_the_bucket_that_the_copy_names_is_used_and_the_site_stays_on_loopback(
     output = succeeded(recover(new, "--settings", settings, "--without-root-key", "--yes"))
 
     assert restored_end(new) == lost.ends[NEWEST]
-    assert (new.data / "settings.env").read_text().splitlines()[-1] == CLOSED
-    assert f"delete the last line, {CLOSED}" in output
+    assert (new.data / "settings.env").read_text() == settings.read_text()
     assert "Record the restore" in output
     assert TLS in output
     assert "THIDUA_ACCESS=public" not in output
@@ -427,14 +424,13 @@ def test_a_recovery_that_is_killed_finishes_when_it_is_run_again(lost, new, step
     assert "The recovery is unfinished" in status
     assert f" recover {keys} {new.nas} --vault {new.folder / 'vault'}\n" in status
 
-    assert "resent" in succeeded(recover(new, *options, keys=keys, typed=f"{PASSPHRASE}\n"))
+    assert "outbox flush" in succeeded(recover(new, *options, keys=keys, typed=f"{PASSPHRASE}\n"))
 
     assert not [
         *unpacked_keys(lost),
         *new.folder.glob("scratch/thidua-*"),
         *new.data.rglob("unfinished*"),
     ]
-    assert (new.data / "settings.env").read_text().count(CLOSED) == 1
     (new.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\n")
     new.start("--access", "public")
     assert record_new_unit(new.url, lost.authority) == lost.ends[NEWEST] + 2
@@ -617,7 +613,7 @@ def test_a_log_without_its_keys_is_kept_and_a_lost_log_comes_back_beside_its_key
     for name in ("redis", "archive"):
         shutil.rmtree(new.data / name)
     assert " recover" in refusal_to_start()
-    succeeded(new.admin("recover", "--yes"))
+    succeeded(new.admin("recover", "--yes", "--without-receipts"))
     assert dict(SealedLog(new.data / "archive").tile_folder().entries())[position] == last
 
 
@@ -652,7 +648,6 @@ def test_with_a_commit_point_nothing_is_lost_and_a_rehearsal_only_reads_it(lost,
     output = succeeded(recover(new, new.nas, "--yes", "--heartbeat-matches"))
 
     assert (restored_end(new), "No entry was lost" in output) == (position, True)
-    assert CLOSED not in (new.data / "settings.env").read_text()
 
 
 @pytest.mark.extended

@@ -98,10 +98,11 @@ def test_every_entry_and_file_comes_back_and_the_nas_stays_in_use(lost, new):
 
 
 @pytest.mark.parametrize(
-    ("options", "typed"), [(["--yes"], ""), ([], "y\ny\n\n")], ids=["yes", "y again"]
+    ("options", "typed"), [(["--yes"], ""), ([], "y\ny\n\ny\n")], ids=["yes", "y again"]
 )
 def test_an_unconfirmed_heartbeat_counts_as_a_loss(lost, new, options, typed):
-    output = succeeded(office.recover(new, lost.keys, new.nas, *options, typed=typed))
+    arguments = (lost.keys, new.nas, "--without-receipts", *options)
+    output = succeeded(office.recover(new, *arguments, typed=typed))
 
     assert "No entry was lost" not in output
     assert ends_with_a_restore(new.committed)
@@ -113,8 +114,8 @@ def test_a_commit_point_that_ends_before_its_heartbeat_cannot_be_confirmed(lost,
     commit_point = CommitPoint(SharedFolder(FolderAddress(new.committed)), "any")
     commit_point.write_heartbeat(commit_point.read_heartbeat()._replace(position=lost.last + 1))
 
-    succeeded(office.recover(new, lost.keys, new.nas, "--yes", "--heartbeat-matches"))
-    assert ends_with_a_restore(new.committed)
+    output = succeeded(office.recover(new, lost.keys, new.nas, "--yes", "--heartbeat-matches"))
+    assert "--receipts FOLDER" in output
 
 
 @pytest.mark.extended
@@ -128,7 +129,7 @@ def test_a_backup_is_not_restored_without_its_commit_point_unless_the_loss_is_ac
     finally:
         hidden.rename(lost.nas)
 
-    assert "Repeat every revocation" in output
+    assert "--receipts FOLDER" in output
     assert "THIDUA_COMMIT_POINT_FOLDER" not in dotenv_values(new.data / "settings.env")
 
 

@@ -49,6 +49,8 @@ class BallotEvents {
   votes = [];
   late = 0;
   isVoid = false;
+  /** Whether a restore came after the opening and before any decryption, so that another sum may have been decrypted. */
+  wasInterrupted = false;
 
   constructor(event, hash) {
     const draft = event.data;
@@ -98,11 +100,15 @@ export class SecretBallots {
   }
 
   /**
-   * Apply a recorded entry, and return whether it belongs to one of these ballots.
+   * Apply a recorded entry, and return whether it concerns one of these ballots.
    *
    * Throws a Fault for an entry that an honest service would not have recorded.
    */
   apply({ event, hash }) {
+    if (event.type === "thidua.units.log-restored.v1") {
+      for (const one of this.#ballots.values()) one.wasInterrupted ||= one.opened !== null && one.decryptions.size === 0;
+      return true;
+    }
     const name = /^thidua\.ballots\.([a-z-]+)\.v1$/.exec(event.type)?.[1];
     if (event.subject !== this.#subject || name === undefined) return false;
     const { ballot, keys_of: reused } = event.data;

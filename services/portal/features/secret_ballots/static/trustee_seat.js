@@ -109,6 +109,7 @@ export class Seat {
   async decrypt() {
     const { ballot } = this;
     if (ballot.result !== null) return;
+    need(!ballot.wasInterrupted, "restore", "a new ballot in place of this one, which the chair voids", "one that a restore interrupted");
     const { election, sum, hash } = await recount(ballot, this.#site.onProgress);
     this.#requireConfirmed(election);
     const share = await this.#share();

@@ -1,0 +1,124 @@
+"""Which offices have handed in their receipts. A lost last entry leaves no gap, so only its office can tell."""
+
+from collections import defaultdict
+from datetime import date
+lazy from collections.abc import Collection, Iterator
+
+from services.tools.restoring.putting_back.arrivals import Arrival, is_signed_by_its_key
+from thidua.clock import from_ms
+from thidua.contracts import SERVICES
+from thidua.contracts.units import InvitationAccepted, KeyRotated
+from thidua.deciding.root_keys import is_root_key_name
+from thidua.deciding.state import registry_of
+from thidua.errors import RejectError
+from thidua.language import both
+lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from thidua.client.receipt_files import KeptReceipts
+lazy from thidua.deciding.registry import Key
+
+
+class UnknownOfficeError(RejectError):
+    """``--answered`` names no office of the log."""
+
+    remedy = both(
+        "Hãy dùng mã đơn vị như trong kế hoạch. Chưa ghi gì.",
+        "Use the office's code as the plan shows it. Nothing was written.",
+    )
+
+    def __init__(self, code: str) -> None:
+        super().__init__(
+            both(
+                f"--answered {code}: sổ không có cơ quan này",
+                f"--answered {code}: the log has no such office",
+            )
+        )
+
+
+class Answers:
+    """
+    The offices whose receipts are missing from *files*, except those that the operator knows to have *answered*.
+
+    An office has answered once the files hold, for each of its keys, the last event that *log* has from it.
+    """
+
+    def __init__(self, log: LogToRestore, files: KeptReceipts, answered: Collection[str]) -> None:
+        self._log = log
+        self._authentic = log.rejudging.authentic
+        self._answered = answered
+        self._backup_time = from_ms(max(log.kept.clock.values()))
+        self._heard: set[str] = set()
+        self._events: defaultdict[str, list[Arrival]] = defaultdict(list)
+        for jws in files.events.values():
+            arrival = Arrival.of_signed(jws, 0)
+            if arrival is not None and arrival.envelope.aud == log.origin:
+                for kid in _keys_shown_by(arrival):
+                    self._events[kid].append(arrival)
+
+    def check_codes(self) -> None:
+        """Raise :class:`UnknownOfficeError` for a mistyped code."""
+        registries = self._authentic.registries()
+        known = {*registries, *(code for one in registries.values() for code in one.units)}
+        for code in self._answered:
+            if code not in known:
+                raise UnknownOfficeError(code)
+
+    def find_silent(self, subject: str | None = None) -> dict[str, list[str]]:
+        """Return the unheard keys of each office by its code. With a year's *subject*, only those of its cluster and authority."""
+        concerned = None if subject is None else self._offices_of(subject)
+        silent = {}
+        for code, keys in sorted(self._signing_keys().items()):
+            if code in self._answered or not (concerned is None or code in concerned):
+                continue
+            if unheard := sorted(key.kid for key in keys if not self._is_heard(key.kid)):
+                silent[code] = unheard
+        return silent
+
+    def _offices_of(self, subject: str) -> set[str]:
+        authority, cluster, year = subject.split("/")
+        first_day = date(int(year), 1, 1)
+        memberships = self._authentic.registries()[registry_of(subject)].memberships
+        units = {
+            one.unit
+            for one in memberships
+            if one.cluster == cluster and (one.last_day is None or one.last_day >= first_day)
+        }
+        return {authority, *units}
+
+    def _signing_keys(self) -> dict[str, list[Key]]:
+        """Return each office's keys that can sign, and its open invitations, which may have become such keys."""
+        keys = defaultdict(list)
+        for registry in self._authentic.registries().values():
+            invited = (one.key for one in registry.invitations.values() if one.use == "sign")
+            for key in (*registry.keys.values(), *invited):
+                is_usable = key.status == "active" and not key.has_expired(self._backup_time)
+                if is_usable and key.use != "prepare" and not key.owner.startswith("/services/"):
+                    keys[key.owner.rpartition("/")[2]].append(key)
+        # The root key lies in a safe, unless the authority has no other.
+        first_root = self._log.first_root_kid
+        return {
+            code: [key for key in own if not is_root_key_name(key.kid, first_root)] or own
+            for code, own in keys.items()
+        }
+
+    def _is_heard(self, kid: str) -> bool:
+        if kid in self._heard:
+            return True
+        events = [
+            one for one in self._events[kid] if is_signed_by_its_key(one.jws, self._authentic)
+        ]
+        hashes = {one.jws.hash for one in events} | {one.envelope.prev for one in events}
+        heads = (self._authentic.head(service, kid) for service in SERVICES)
+        # A file that lacks a key's last kept event is older than the backup, or from another device.
+        if events and all(head.hash in hashes for head in heads if head.seq):
+            self._heard.add(kid)
+        return kid in self._heard
+
+
+def _keys_shown_by(arrival: Arrival) -> Iterator[str]:
+    """Yield the key that signed an event, and one that came into being with it on the same device."""
+    yield arrival.jws.kid
+    match arrival.envelope.data:
+        case InvitationAccepted(kid=kid) | KeyRotated(new_kid=kid):
+            yield kid
+        case _:
+            pass

@@ -1,0 +1,159 @@
+"""A lost machine's entries come back from the offices' receipts, while ``thidua serve`` shows only a notice."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+from contextlib import closing, contextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from types import SimpleNamespace
+
+import httpx
+import pytest
+
+from tests.support.waiting import wait_until
+from tests.tools.restoring.recover.test_recover import KILLED_AT
+from tests.tools.running.serve.keys import register_key
+from tests.tools.running.serve.recovery import root_publisher
+from tests.tools.running.serve.running import (
+    AUTHORITY,
+    IDENTITY,
+    ORIGIN,
+    Served,
+    entry,
+    succeeded,
+    thidua,
+)
+from thidua.client.door_client import DoorClient
+from thidua.client.outbox import Outbox
+from thidua.client.publisher_client import PublisherClient
+from thidua.deciding.log_index import recorded_event
+from thidua.log import read_entry
+
+pytestmark = pytest.mark.system
+
+CLERK = f"{AUTHORITY}/van-thu"
+
+
+@contextmanager
+def office(folder, clerk, url):
+    with closing(DoorClient(url)) as door:
+        yield PublisherClient(Outbox(folder), clerk, door, wait=30)
+
+
+def register(sender, unit):
+    code = f"SO{unit}"
+    data = {"unit": code, "name_vi": f"Sở {unit}", "short_vi": unit, "kind": "other"}
+    data |= {"province": code, "valid_from": "2015-01-01", "basis": "QĐ 1"}
+    item = sender.publish("thidua.units.unit-registered.v1", AUTHORITY, data, event_id=unit)
+    return item.answer["position"]
+
+
+@pytest.fixture(scope="module", params=["backup", "commit point"])
+def lost(request, tmp_path_factory):
+    """Provide what is left of a machine that recorded two more events, and the outbox that sent them."""
+    folder = tmp_path_factory.mktemp("lost")
+    with TemporaryDirectory(dir="/dev/shm") as other_disk, Served(folder) as served:
+        nas = Path(other_disk)
+        served.data.mkdir()
+        (served.data / "settings.env").write_text("THIDUA_BACKUP_RESERVE=0\n")
+        served.start(*IDENTITY, "--access", "public")
+        root = root_publisher(served)
+        clerk = register_key(served, root, root.source, CLERK)
+        if request.param == "commit point":
+            succeeded(served.admin("second-place", nas))
+        keys = ("backups", "copy-keys", "--plain-keys", "--same-disk", folder / "keys")
+        succeeded(served.admin(*keys))
+        with office(folder / "outbox", clerk, served.url) as sender:
+            served.wait_until_verifiable(kept := register(sender, "A"))
+            succeeded(served.admin("backup", nas / "backup"))
+            shutil.copytree(nas, folder / "left")
+            entries = {at: entry(served.url, at) for at in (register(sender, one) for one in "BC")}
+    return SimpleNamespace(folder=folder, clerk=clerk, kept=kept, entries=entries)
+
+
+@pytest.fixture
+def new(lost, tmp_path):
+    shutil.copytree(lost.folder / "outbox", tmp_path / "outbox")
+    (tmp_path / "receipts").mkdir()
+    identity = ("--origin", ORIGIN, "--source", lost.clerk.source, "--outbox", tmp_path / "outbox")
+    saved = succeeded(thidua("outbox", "receipts", *identity))
+    (tmp_path / "receipts" / "bien-nhan.jws").write_text(saved)
+    with TemporaryDirectory(dir="/dev/shm") as other_disk, Served(tmp_path) as served:
+        nas = shutil.copytree(lost.folder / "left", Path(other_disk, "nas"))
+        served.keys = lost.folder / "keys"
+        served.waiting = succeeded(recover(served, nas, "--yes"))
+        yield served
+
+
+def recover(machine, *arguments, typed=""):
+    command = ("recover", machine.keys, *arguments, "--data", machine.data)
+    return thidua(*command, typed=typed, THIDUA_LANGUAGE="en")
+
+
+def restored_position(url, position):
+    return recorded_event(read_entry(position, entry(url, position))).data.position
+
+
+def test_only_a_notice_is_served_until_the_entries_are_back_with_their_first_times(lost, new):
+    assert f"recover {new.keys} --receipts FOLDER" in new.waiting
+    new.launch("--access", "public")
+    wait_until(lambda: "--receipts FOLDER" in new.output(), new.output)
+    for path in ("/", "/v1/status", "/v1/entries/1"):
+        notice = httpx.get(new.url + path)
+        assert (notice.status_code, "save-receipts" in notice.text) == (503, True)
+    assert not any((new.data / "run").glob("*.pid"))
+    status = new.admin("status")
+    assert (status.returncode, "--receipts FOLDER" in status.stdout) == (1, True)
+    receipts = ("--receipts", new.folder / "receipts")
+
+    plan = succeeded(recover(new, *receipts, typed="\n"))
+    assert "go back with their first times: 2." in plan
+    assert httpx.get(new.url).status_code == 503
+    succeeded(recover(new, *receipts, typed="y\n"))
+
+    wait_until(lambda: "Ctrl-C" in new.output(), new.output)
+    assert {at: entry(new.url, at) for at in lost.entries} == lost.entries
+    assert restored_position(new.url, lost.kept + 3) == lost.kept
+    with office(new.folder / "outbox", lost.clerk, new.url) as sender:
+        assert sender.flush().lost == ()
+        new.wait_until_verifiable(register(sender, "D"))
+    policy = new.data / "secrets" / "founding" / "policy.txt"
+    audit = thidua("verify", new.url, "--policy", policy, "--jobs", "1", "--json", *receipts)
+    assert "restore" in json.dumps(json.loads(succeeded(audit)))
+    new.kill_all()
+    late = recover(new, *receipts, "--yes")
+    assert (late.returncode, "No recovery awaits receipts" in late.stderr) == (1, True)
+
+
+@pytest.mark.extended
+def test_without_receipts_the_outbox_names_the_lost_events_and_resends_on_request(lost, new):
+    succeeded(recover(new, "--without-receipts", "--yes"))
+    new.start("--access", "public")
+
+    assert restored_position(new.url, lost.kept + 1) == lost.kept
+    with office(new.folder / "outbox", lost.clerk, new.url) as sender:
+        assert [item.id for item in sender.flush().lost] == ["B", "C"]
+        flushed = sender.flush(resend=["C"], give_up=["B"], patience=60)
+    assert ([item.id for item in flushed.recorded], flushed.lost) == (["C"], ())
+
+
+@pytest.mark.extended
+def test_a_run_that_is_killed_after_its_writing_puts_nothing_back_twice(lost, new):
+    options = ("--receipts", new.folder / "receipts", "--yes")
+    step = "services.tools.restoring.putting_back.storing:restore_pending_events"
+    killed = subprocess.run(
+        [sys.executable, "-c", KILLED_AT, step, "recover", new.keys, *options, "--data", new.data],
+        env=os.environ | {"TMPDIR": str(new.folder)},
+        start_new_session=True,
+        check=False,
+    )
+    assert killed.returncode == -9
+
+    succeeded(recover(new, *options))
+
+    new.start("--access", "public")
+    with office(new.folder / "outbox", lost.clerk, new.url) as sender:
+        assert register(sender, "D") == lost.kept + 4
