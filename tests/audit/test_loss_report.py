@@ -166,7 +166,6 @@ def test_a_difference_is_a_units_result_with_both_values_and_its_path_is_in_json
 
     verdict = audit.report("vi").conclusion
 
-    assert "chưa xét phần sau" in verdict
     assert "ĐÃ TÌM THẤY KHÁC BIỆT" in verdict
     assert verdict.endswith("Sở VHTTDL Cao Bằng: tổng điểm lẽ ra là 93,5, nay là 93,0.")
     fields = audit.document()["loss"][0]["fields"]

@@ -10,7 +10,7 @@ from tests.audit.administration import AUTHORITY, Office, new_key
 from tests.audit.attacks import declare_restore
 from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, at, payload
-from tests.audit.resending import before, play, publish, restore_to_before
+from tests.audit.resending import PRESENT, before, play, publish, restore_to_before, vote
 from tests.tools.running.serve.running import succeeded, thidua
 from thidua.audit.repair.comparison import SKIPPED, UNORDERED
 from thidua.audit.review import PublisherEvidence
@@ -249,3 +249,25 @@ def test_every_exempt_field_exists():
     for exempt in SKIPPED | UNORDERED:
         model, field = exempt.split(".")
         assert field in models[model].model_fields
+
+
+def test_a_small_loss_in_one_restore_does_not_hide_a_changed_election_in_the_next(year, audit):
+    operator = before(year, "11-21 09:40")
+    data = {"digest": "A" * 43, "name": "Thanh tra", "purpose": "auditor"}
+    token = administer(operator, "read-token-issued", data, "11-21 09:38")
+    restore_to_before(operator, token, "11-21 09:39")
+    attendance = {"conference": "tong-ket-2020", "present": PRESENT, "absent": ["CBG"]}
+    publish(operator, "LCH", "ballots.attendance-recorded.v1", attendance, "11-21 09:39")
+    play(operator, "11-21 09:40", "11-21 09:41")
+    for unit, answer in zip(PRESENT, ["yes", "no"] * 3, strict=True):
+        vote(operator, unit, answer, "11-21 09:41")
+    data = {"ballot": "phieu-3", "member": "CBG", "document": "ab" * 32, "marks": {"LCA": "yes"}}
+    opinion = publish(operator, "CBG", "ballots.written-opinion-received.v1", data, "11-21 09:42")
+    restore_to_before(operator, opinion, "11-21 11:00")
+    operator.record(opinion, at("11-21 11:05"))
+
+    kind, text, _ = audit(operator)
+
+    assert kind == DIFFERS
+    assert "read token" in text
+    assert "would have been 4, but is 3" in text

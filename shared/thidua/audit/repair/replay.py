@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from thidua.audit.repair.citations import cited_position, translate
 from thidua.audit.repair.differences import (
     Difference,
+    OtherResult,
     OtherTarget,
     UnexplainedDecision,
     find_other_decision,
@@ -48,6 +49,8 @@ class Replayed:
     """A replay's first ``difference``, and by an event's hash its entry (``returned``) and its deadline (``last_days``)."""
 
     difference: Difference | None = None
+    later_results: list[OtherResult] = field(default_factory=list)
+    """The results that differ after that. A small loss in one restore must not hide an election in the next."""
     follows_gap: bool = False
     """Whether a gap precedes the difference or, if there is none, the end."""
     gaps: list[Gap] = field(default_factory=list)
@@ -92,19 +95,18 @@ class Replay:
                 self._replay_branch(self._branches.popleft())
                 for one in delayed:
                     self._note_last_day(one)
-            # After a difference, the lost events are still needed for their gaps and deadlines.
-            if self._outcome.difference and not self._branches:
-                return
             self._sweep(entry)
             if event is not None:
                 self._replay_entry(entry, event)
         self._judges.run_until(self._end)
-        if not self._outcome.difference:
-            self._results.compare_end()
+        self._results.compare_end()
 
     def _report(self, difference: Difference | None) -> None:
-        # Later differences may only be consequences of the first.
-        self._outcome.difference = self._outcome.difference or difference
+        if self._outcome.difference is None:
+            self._outcome.difference = difference
+        elif isinstance(difference, OtherResult):
+            # Other later differences may only be consequences of the first.
+            self._outcome.later_results.append(difference)
 
     def _note_last_day(self, event: Event) -> None:
         if not self._outcome.last_days.get(event.hash):

@@ -76,17 +76,20 @@ class Results:
     def compare_end(self) -> None:
         """Compare everything else, once the replay has reached the end."""
         left = [
-            self._read(waiting[0])
+            self._read(place)
             for (_, word, *_), waiting in self._unmatched.items()
-            if waiting and word not in _RESTATED
+            for place in waiting
+            if word not in _RESTATED
         ]
-        if left:
-            self._report(OtherResult(None, min(left, key=lambda event: event.rx)))
+        for event in sorted(left, key=lambda event: event.rx):
+            self._report(OtherResult(None, event))
         for item, last_hash in self._replayed_items.items():
-            if self._logged_items[item] == last_hash:
+            logged_hash = self._logged_items.get(item, last_hash)
+            # An event that the log lacks has been reported already.
+            if logged_hash == last_hash or last_hash not in self._tail.by_hash:
                 continue
             would = self._read(self._tail.by_hash[last_hash].position)
-            has = self._read(self._tail.by_hash[self._logged_items[item]].position)
+            has = self._read(self._tail.by_hash[logged_hash].position)
             if fields := _compare_content(would, has):
                 self._report(OtherVersion(would, has, fields))
         for series in dict.fromkeys([*self._restated, *self._unmatched]):

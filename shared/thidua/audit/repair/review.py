@@ -241,7 +241,8 @@ class RepairReview:
             for path, would, has in getattr(difference, "fields", ())
         ]
         detail = {"lost": len(self._lost), "fields": fields, "failure": outcome.failure}
-        affects = _affected_by(difference) if difference else ()
+        differences = (difference, *outcome.later_results) if difference else ()
+        affects = tuple(dict.fromkeys(name for one in differences for name in _affected_by(one)))
         return replace(caveat, severity=Severity.INCONCLUSIVE, affects=affects, detail=detail)
 
 

@@ -67,8 +67,8 @@ _NO_DIFFERENCE: Final = both(
     "The replay found no difference, but it cannot see events without receipts, or the effect of people's reactions, and compares no marks of lateness.",
 )
 _DIFFERENCE: Final = both(
-    "Với các biên nhận hiện có, việc xét lại TÌM THẤY KHÁC BIỆT sau đây và dừng tại đó, chưa xét phần sau. {0}",
-    "With these receipts, the replay FOUND THIS DIFFERENCE, and looked no further. {0}",
+    "Với các biên nhận hiện có, việc xét lại TÌM THẤY KHÁC BIỆT sau đây. {0}",
+    "With these receipts, the replay FOUND THIS DIFFERENCE. {0}",
 )
 _OBSTACLE: Final = both(
     "Không xét lại được, vì {0}; các thời hạn và các mục không có biên nhận có thể chưa được nêu.",
@@ -105,7 +105,9 @@ def describe_replay(
     if isinstance(outcome.difference, UnexplainedDecision):
         obstacle = _describe_difference(names, outcome.difference)
     elif outcome.difference:
-        return "repair-differs", fill(_DIFFERENCE, _describe_difference(names, outcome.difference))
+        differences = (outcome.difference, *outcome.later_results)
+        texts = dict.fromkeys(_describe_difference(names, one) for one in differences)
+        return "repair-differs", fill(_DIFFERENCE, join(" ", texts))
     if obstacle:
         return "repair-not-replayed", fill(_OBSTACLE, obstacle)
     if outcome.failure:
