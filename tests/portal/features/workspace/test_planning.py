@@ -220,7 +220,8 @@ async def test_a_pledges_text_is_corrected_and_the_recorded_signatures_keep_thei
     ("draft", "message"),
     [
         (scores(AA=(61, 30)), "Đơn vị AA, 1: Cụm chấm"),
-        (scores(AA=("1.000", 30)), "Hãy ghi một số"),
+        (scores(AA=("ba mươi", 30)), "Hãy ghi một số"),
+        (scores(AA=("1.000", 30)), "bỏ dấu ngăn hàng nghìn"),
         (scores(AA=(50, 30)), "hãy ghi ngày chấm điểm"),
         ({"cum-cham/AA/9": "5"}, "không còn ô để ghi Đơn vị AA, 9: 5"),
         ({"quyet-dinh/AA/co-bo/so": "15"}, "ghi Đơn vị AA, Cờ thi đua của Bộ: 15"),
