@@ -4,6 +4,7 @@ import re
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 from typing import Annotated, Any, Final
+from urllib.parse import urlsplit
 
 import typer
 
@@ -26,6 +27,7 @@ from thidua.cli.terminal import echo
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.log import Names
+from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.sentinel_client import PrimaryPool
 
 _SUBSCRIBER_NAME: Final = re.compile(r"[a-z][a-z0-9-]{1,31}")
@@ -231,6 +233,9 @@ def subscribe(
             f": {path}",
         )
     )
+    server = urlsplit(redis_url_file.read_text(encoding="utf-8").strip())
+    if server.hostname == LOOPBACK:
+        echo(f"REDIS_URL=redis://{SUBSCRIBER}{subscriber}:PASSWORD@{LOOPBACK}:{server.port}/0")
 
 
 @app.command()

@@ -107,7 +107,7 @@ class DataFolder:
 
     @property
     def runtime_dir(self) -> Path:
-        """The folder for lock files, process ids and addresses, which are valid only until the system stops."""
+        """The folder for lock files, process ids and addresses. Only the subscribers' access to Redis outlasts a stop."""
         return self.path / "run"
 
     @property

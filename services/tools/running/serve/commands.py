@@ -83,8 +83,7 @@ CARETAKER: Final = "caretaker"
 _MAIN: Final = "import sys; sys.argv[0] = 'thidua'; from thidua.cli.app import main; main()"
 _THIDUA: Final = (sys.executable, "-P", "-c", _MAIN)
 _OWN_LOCK: Final = frozenset({"recover", "replace-keys", "second-place"})
-_NOT_FOR_ADMIN: Final = frozenset({"access", "admin", "demo", "init", "serve"})
-"""``access`` would grant rights on a Redis whose port and users last for one run only."""
+_NOT_FOR_ADMIN: Final = frozenset({"admin", "demo", "init", "serve"})
 
 
 @command_help(
@@ -334,6 +333,13 @@ def _run_operator_command(
     if command[0] in _NOT_FOR_ADMIN or command[0].startswith("-"):
         raise typer.BadParameter(
             f"{command[0]}: " + both("không dùng được ở đây", "is not available here")
+        )
+    if command[:2] in (["access", "grant"], ["access", "revoke"]):
+        raise typer.BadParameter(
+            both(
+                "gửi thẳng vào Redis cần Compose; ở đây, phần mềm của đơn vị gửi qua HTTP, sau khi chạy thidua key join",
+                "publishing directly to Redis needs Compose; here, a unit's program sends over HTTP, after thidua key join",
+            )
         )
     if "--help" in command:
         raise typer.Exit(_run_thidua_command(command, {}))
