@@ -24,6 +24,7 @@ from services.caretaker.backups.schedule.own_thread import run_in_own_thread
 from services.caretaker.health.polling import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from services.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.caretaker.heartbeat import HEARTBEAT_SECONDS, write_heartbeat
+from services.common.installation.kept_judge import is_judge_kept
 from services.common.installation.retired_secrets import RetiredSecrets
 from thidua.clock import WallClock
 from thidua.language import Language
@@ -75,6 +76,7 @@ def create_app() -> FastAPI:
         backup_status.report,
         figures.page,
         WallClock().now,
+        lambda: is_judge_kept(settings.home),
     )
 
     async def check_health() -> None:

@@ -49,11 +49,13 @@ class HealthWatch:
         backups: Callable[[datetime], BackupReport],
         own_metrics: Callable[[], bytes],
         now: Callable[[], datetime],
+        keeps_judge: Callable[[], bool] = lambda: False,
     ) -> None:
         # httpx would log each of the twenty requests of every check.
         logging.getLogger("httpx").setLevel(logging.WARNING)
         configuration = settings.alert_file()
         self._backups, self._own_metrics, self._now = backups, own_metrics, now
+        self._keeps_judge = keeps_judge
         self._reaches_somebody = configuration.reaches_somebody
         self._poller = _create_poller(settings)
         self._alerter = Alerter(
@@ -81,6 +83,7 @@ class HealthWatch:
             self._reaches_somebody,
             (*self._alerter.failing_recipients, *heartbeat),
             tuple(damage_warnings(self._poller.installation)),
+            keeps_judge=self._keeps_judge(),
         )
 
     async def check(self) -> None:

@@ -36,6 +36,8 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str, is_practice: bool
         clone.run("git diff --quiet newest")
         require(clone.entries() == before, "the log has changed")
         clone.register_unit("DVB")
+        # An activation would rule out the way back.
+        clone.run("deploy/admin log judge-version --keep")
         notes.append(_status(clone))
     if is_practice:
         with steps.step(

@@ -12,6 +12,7 @@ import pytest
 from typer.testing import CliRunner
 
 from services.common.access.mode import read_mode
+from services.common.installation.kept_judge import is_judge_kept
 from services.tools.installation.runtime.processes import System
 from services.tools.installation.runtime.proxy import serve_proxy
 from services.tools.running.log_app import app
@@ -196,6 +197,9 @@ def test_its_log_moves_to_todays_judge_version(
     words = ["judge-version", "--home", str(tmp_path), "--url", system.url("door")]
     words += ["--root-key", str(system.folder / "keys" / "root.pem")]
 
+    assert not is_judge_kept(tmp_path)
+    assert CliRunner().invoke(app, [*words, "--keep"]).exit_code == 0
+    assert is_judge_kept(tmp_path)
     asked = CliRunner().invoke(app, words)
     told = CliRunner().invoke(app, [*words, "--yes"])
     again = CliRunner().invoke(app, [*words, "--yes"])

@@ -19,7 +19,7 @@ from services.caretaker.health.backup_report import (
     ExtraBackups,
     Uncopied,
 )
-from services.caretaker.health.judge_warning import outdated_judge_warnings
+from services.caretaker.health.judge_warning import outdated_judge_warnings, undecided_judge_problem
 from services.caretaker.health.key_changes import recent_key_changes
 from services.caretaker.health.key_warnings import key_warnings
 from services.caretaker.health.problems import Kind, Problem
@@ -27,6 +27,7 @@ from services.caretaker.health.readiness_words import with_vietnamese
 from services.common.access.mode import Mode
 from services.common.installation.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.clock import LOCAL, from_ms
+from thidua.deciding.judge_versions import NEWEST
 from thidua.language import Language, both, concat, fill, in_language, join
 from thidua_server.redis_log.stray_entries import STRAY_ENTRY
 from thidua_server.service.optional_settings import FEATURES
@@ -131,6 +132,8 @@ class CaretakerStatus:
     retired_keys: tuple[str, ...] = ()
     """The public keys that must end because the log's key was replaced."""
     retired_passwords: tuple[str, ...] = ()
+    keeps_judge: bool = False
+    """Whether the operator has recorded that the log keeps an older judge version."""
 
     def in_language(self, language: Language | None) -> CaretakerStatus:
         """Return the status with its messages in one language, because JSON keeps only one wording of each."""
@@ -322,6 +325,7 @@ def assess_health(
         *_delivery_problems(now),
         *_scheduled_backup_problems(now.caretaker),
         *_backup_problems(now),
+        *_judge_problems(now),
     )
     extra_backups = None
     uncopied = None
@@ -721,14 +725,26 @@ def _checkpoint_warnings(problems: Mapping[str, Any]) -> Iterator[str]:
         )
 
 
+def _judge_version(snapshot: HealthSnapshot) -> int:
+    """Return the log's judge version, or the newest while it is unknown."""
+    is_door_ready, _ = snapshot.ready.get("door", (False, ""))
+    # A door that is still reading the log has not seen every activation, and an older release's states no version.
+    return int((is_door_ready and (snapshot.door or {}).get("judge_version")) or NEWEST)
+
+
+def _judge_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
+    """Yield the problem of an old judge version that nobody has decided to keep. Only the caretaker knows of that."""
+    version = _judge_version(snapshot)
+    if version < NEWEST and snapshot.caretaker and not snapshot.caretaker.keeps_judge:
+        yield undecided_judge_problem(version)
+
+
 def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) -> Iterator[str]:
     if changes := recent_key_changes(snapshot):
         yield join("\n      ", [*map(str, changes), changes[0].remedy])
     yield from key_warnings(snapshot)
-    is_door_ready, _ = snapshot.ready.get("door", (False, ""))
-    # A door that is still reading the log has not seen every activation, and an older release's states no version.
-    if is_door_ready and (version := (snapshot.door or {}).get("judge_version")):
-        yield from outdated_judge_warnings(version)
+    if not any(_judge_problems(snapshot)):
+        yield from outdated_judge_warnings(_judge_version(snapshot))
     has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
     if has_replicas and commit_point == CommitPointStatus("off"):
         yield REPLICAS_WARNING

@@ -20,6 +20,7 @@ Kind = Literal[
     "evidence",
     "gate",
     "halted",
+    "judge-version",
     "key-change",
     "parked",
     "process",
@@ -93,6 +94,10 @@ REMEDIES: Final[dict[Kind, str]] = {
             "Đọc nhật ký, khắc phục nguyên nhân rồi khởi động lại tiến trình đó.",
             "Read that process's log, fix the cause, then restart it.",
         )
+    ),
+    "judge-version": both(
+        "Hỏi ý kiến cơ quan lập sổ, rồi áp dụng phiên bản mới hoặc ghi nhận việc giữ phiên bản cũ.",
+        "Ask the founding authority, then activate the new version, or record that the old one is kept.",
     ),
     "key-change": (
         both(

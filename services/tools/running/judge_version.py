@@ -7,6 +7,8 @@ from typing import Annotated, Any, Final
 
 import typer
 
+from services.common.installation.founding_record import GenesisRecord
+from services.common.installation.kept_judge import keep_judge
 from services.tools.installation.key_files.root_key import (
     RootKey,
     find_pages_url,
@@ -67,6 +69,16 @@ def judge_version(
             ),
         ),
     ] = False,
+    keep: Annotated[
+        bool,
+        typer.Option(
+            "--keep",
+            help=both(
+                "Không áp dụng gì; ghi nhận quyết định giữ phiên bản hiện tại, để lệnh status không báo lỗi.",
+                "Activate nothing; record the decision to keep the present version, so that the status passes.",
+            ),
+        ),
+    ] = False,
     home: Annotated[
         Path,
         typer.Option(
@@ -91,6 +103,18 @@ def judge_version(
     Without --yes, only the changes are listed. Notify auditors first: an older release cannot replay entries
     written after the switch. The switch cannot be undone.
     """
+    if keep:
+        if yes:
+            raise typer.BadParameter(both("chọn --yes hoặc --keep", "give either --yes or --keep"))
+        GenesisRecord.read(home)
+        keep_judge(home)
+        echo(
+            both(
+                f"Đã ghi nhận: sổ chưa áp dụng phiên bản {NEWEST}. Khi có phiên bản mới hơn, lệnh status sẽ hỏi lại.",
+                f"Recorded: the log does not activate version {NEWEST}. The status asks again when there is a newer one.",
+            )
+        )
+        return
     publisher = publisher_with_root_key(home, root_key, find_pages_url(url))
     with closing(DoorClient(url)) as door:
         door.sign_in(publisher)

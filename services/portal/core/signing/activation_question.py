@@ -1,4 +1,4 @@
-"""The question whether to activate the newest judge version, which every way of opening a year asks."""
+"""The question whether to activate the newest judge version, which every way of opening a year asks, and every other review."""
 
 from collections import defaultdict
 from typing import Final, NamedTuple
@@ -41,7 +41,9 @@ class ActivationQuestion(NamedTuple):
         return self.events_for(answer) if answer in self.options else _UNANSWERED
 
 
-def activation_question(request: DeskRequest) -> ActivationQuestion | None:
+def activation_question(
+    request: DeskRequest, *, is_opening: bool = True
+) -> ActivationQuestion | None:
     """Return the question, or ``None`` if the log has the newest version or the signer cannot activate it."""
     ledger, t = request.ledger, request.formatter.t
     activations = pending_activations(ledger)
@@ -57,7 +59,7 @@ def activation_question(request: DeskRequest) -> ActivationQuestion | None:
             f"Sổ đang xét theo phiên bản {current}. Phiên bản {NEWEST} sửa những quy tắc có thể cho kết quả sai.",
             f"The log follows version {current}. Version {NEWEST} corrects rules that can give wrong results.",
         ),
-        _affected_years(request),
+        _affected_years(request, is_opening=is_opening),
         t(
             "Người kiểm tra sổ phải cập nhật phần mềm thì mới kiểm tra được các mục ghi sau đó. "
             "Đã áp dụng thì không bỏ được; muốn quay lại bản phần mềm cũ phải khôi phục bản sao lưu và mất các mục ghi sau.",
@@ -77,12 +79,14 @@ def running_years(request: DeskRequest) -> list[str]:
     return [one.cycle for one in sorted(running, key=lambda one: one.year)]
 
 
-def _affected_years(request: DeskRequest) -> str:
+def _affected_years(request: DeskRequest, *, is_opening: bool) -> str:
     formatter = request.formatter
     by_year: dict[int, list[str]] = defaultdict(list)
     for cycle in running_years(request):
         by_year[parse_subject(cycle).year].append(cycle)
-    names = [formatter.t("năm được mở lần này", "the year that you open now")]
+    names = [formatter.t("các năm mở sau này", "the years that are opened later")]
+    if is_opening:
+        names = [formatter.t("năm được mở lần này", "the year that you open now")]
     for year, running in by_year.items():
         if len(running) > _MAX_CLUSTERS_NAMED:
             names.append(f"{year} ({len(running)} {formatter.t('cụm', 'clusters')})")

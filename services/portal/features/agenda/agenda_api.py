@@ -1,6 +1,7 @@
 """A unit's tasks as JSON, and its deadlines and meetings as a calendar. Both match the unit's home screen."""
 
 import re
+from collections.abc import Iterator
 from datetime import date, datetime
 from typing import Annotated, Final, Literal
 
@@ -11,8 +12,10 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.core.desk.tasks import Task, sort_by_urgency
+from services.portal.core.ledger.activation import pending_activations
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import NotFoundError
+from services.portal.core.signing.activation_question import ACTIVATION_FIELD
 from services.portal.features.agenda.calendar_file import MEDIA_TYPE, write_calendar
 from services.portal.features.agenda.unit_calendar import calendar_entries
 from services.portal.features.evidence.missing_files import MissingFile, missing_files
@@ -21,7 +24,7 @@ from services.portal.features.home.cycle_view import (
     registries_and_cycles_of_unit,
 )
 from thidua.contracts.subject import parse_subject
-from thidua.contracts.units import EvidenceStoredV2
+from thidua.contracts.units import EvidenceStoredV2, JudgeActivatedV2
 lazy from services.portal.core.routing import Site
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 lazy from thidua.deciding.offers import Offer
@@ -79,7 +82,8 @@ def agenda_api(site: Site) -> APIRouter:
             for subject in registries_and_cycles_of_unit(request):
                 if not parse_subject(subject).is_cycle:
                     available += request.tasks(request.now, subject)
-            data = [_describe_task(request, task) for task in sort_by_urgency(available)]
+            data = [*_describe_activation(request)]
+            data += [_describe_task(request, task) for task in sort_by_urgency(available)]
             data += [_describe_upload(file) for file in missing_files(request, site.live)]
             ledger = request.ledger
             return Answer(position=ledger.position, sandbox=ledger.is_sandbox, data=data)
@@ -129,6 +133,27 @@ def _describe_task(request: DeskRequest, task: Task) -> UnitTask:
         last_day=task.last_day,
         until=task.until,
         url=f"{request.formatter.root}{ROOT}/{request.code}/{task.name}",
+    )
+
+
+def _describe_activation(request: DeskRequest) -> Iterator[UnitTask]:
+    """Yield the founding authority's task of activating the next judge version, which has a page of its own."""
+    ledger = request.ledger
+    pending = pending_activations(ledger)
+    if not pending or request.source != f"/authorities/{ledger.root_authority}":
+        return
+    yield UnitTask(
+        id=ACTIVATION_FIELD,
+        event=JudgeActivatedV2.word(),
+        subject=ledger.root_authority,
+        ids={"service": pending[0].service, "version": pending[0].version},
+        title=request.formatter.t("Áp dụng quy tắc mới", "Activate the new rules"),
+        required=True,
+        due=True,
+        overdue=False,
+        last_day=None,
+        until=None,
+        url=f"{request.formatter.root}{ROOT}/{request.code}/{ACTIVATION_FIELD}",
     )
 
 

@@ -12,6 +12,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import Feature, Site
+from services.portal.features.log.activation_check import check_judge_version
 from services.portal.features.log.events_page import events_page, live_events
 from services.portal.features.log.judge_upgrade import judge_upgrade_pages
 from services.portal.features.log.outdated_closing import check_first_closing
@@ -146,5 +147,5 @@ FEATURE: Final = Feature(
     pages=[events_page, _pages],
     live_parts=[live_events],
     desk=[judge_upgrade_pages, restore_pages],
-    checks=[check_first_closing],
+    checks=[check_judge_version, check_first_closing],
 )
