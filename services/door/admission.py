@@ -21,7 +21,7 @@ from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
 from thidua.signing.trial import TRIAL_TYP, with_event_header
-from thidua_server.rules.sandbox_time import LAST_ARRIVAL_MS, too_early
+from thidua_server.rules.sandbox_time import LAST_ARRIVAL_MS, simulated_arrival_ms, too_early
 
 
 class NotAdmittedError(RejectError):
@@ -72,7 +72,6 @@ class _ParsedEnvelope(Envelope):
     time: Annotated[AwareDatetime, Field(strict=False)]
 
 
-YEAR_MS: Final = 366 * 86_400_000
 _FIRST_TIME: Final = datetime(2, 1, 1, tzinfo=UTC)
 _LAST_TIME: Final = datetime(9999, 1, 1, tzinfo=UTC)
 """The bounds of a signed time. Beyond them, converting it to another time zone can overflow."""
@@ -260,19 +259,11 @@ def sandbox_arrival_ms(
     """
     Return the simulated time, in milliseconds, at which an event arrives in a sandbox (test) log.
 
-    The ``Thidua-Arrival`` request header sets this time. Without the header, the event's own timestamp is
-    used. A production log rejects the header and uses the server's clock.
-
-    There is one exception. An event whose timestamp is more than a year ahead of the sandbox's clock
-    (*clock_ms*) arrives at the clock's time. Such an event comes from a user who is simulating a past year
-    but sends today's date. Using that date would make every open deadline overdue.
-
-    Without the header, no event arrives before *advanced_ms*, to which its authority has advanced the clock.
+    The ``Thidua-Arrival`` request header sets this time. Without the header, it follows from the event's own
+    timestamp. A production log rejects the header and uses the server's clock.
     """
     if header is None:
-        event_ms = to_ms(event.time)
-        is_of_today = clock_ms and event_ms - clock_ms > YEAR_MS
-        return max(clock_ms if is_of_today else event_ms, advanced_ms)
+        return simulated_arrival_ms(to_ms(event.time), clock_ms=clock_ms, advanced_ms=advanced_ms)
     if not sandbox:
         facts: dict[str, object] = {
             "path": "Thidua-Arrival",

@@ -58,6 +58,7 @@ from services.portal.features.open_data import routes as open_data
 from services.portal.features.pledge import routes as pledge
 from services.portal.features.recording import routes as recording
 from services.portal.features.registry import routes as registry
+from services.portal.features.rehearsals import routes as rehearsals
 from services.portal.features.reports import routes as reports
 from services.portal.features.rulebook import routes as rulebook
 from services.portal.features.scoring import routes as scoring
@@ -107,6 +108,7 @@ FEATURES: Final = (
     pledge.FEATURE,
     recording.FEATURE,
     registry.FEATURE,
+    rehearsals.FEATURE,
     rulebook.FEATURE,
     scoring.FEATURE,
     search.FEATURE,

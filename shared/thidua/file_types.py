@@ -65,6 +65,7 @@ _MAX_DIRECTORY_BYTES: Final = 1 << 20
 """The maximum size in bytes of a ZIP directory that is read. A real document needs a few kilobytes."""
 DEFAULT_TYPES: Final = tuple(kind for kind in EXTENSIONS if kind != "mp4")
 """The types that a door accepts unless its operator chooses others."""
+DEFAULT_MAX_BYTES: Final = 50 * 1024 * 1024
 
 
 def detect_type(file: BinaryIO, look_inside: Callable[[BinaryIO], str | None]) -> str | None:

@@ -21,6 +21,7 @@ __all__ = [
     "RankedUnit",
     "Ranking",
     "Report",
+    "Rows",
     "ScoreReason",
     "Signature",
     "Task",
@@ -43,6 +44,27 @@ type _FrozenMapping[V] = Annotated[
 
 class _Model(BaseModel):
     model_config = ConfigDict(frozen=True, extra="ignore", defer_build=True)
+
+
+class _Whole(_Model):
+    """The whole result of a read. ``position`` is the log position that it reflects, and is not compared."""
+
+    position: int = Field(default=0, repr=False, exclude=True)
+
+    def __eq__(self, other: object) -> bool:
+        return type(other) is type(self) and self._content() == other._content()
+
+    def __hash__(self) -> int:
+        return hash(self._content())
+
+    def _content(self) -> tuple[object, ...]:
+        return tuple(value for name, value in self if name != "position")
+
+
+class Rows[RowT](tuple[RowT, ...]):  # noqa: SLOT001 - a tuple's subclass cannot have slots
+    """The result of a read that gives a list. ``position`` is the log position that it reflects."""
+
+    position: int = 0
 
 
 class CitedFile(_Model):
@@ -88,7 +110,7 @@ class RankedUnit(_Model):
     reasons: tuple[ScoreReason, ...] = ()
 
 
-class Ranking(_Model):
+class Ranking(_Whole):
     """
     A year's ranking, best first. It is provisional until it is ``approved``.
 
@@ -141,7 +163,7 @@ class Officer(_Model):
     on: date | None = None
 
 
-class Officers(_Model):
+class Officers(_Whole):
     """A year's chair, which is ``None`` while the seat is vacant, its deputies, and every step that named or ended one."""
 
     chair: Officer | None = None
@@ -159,7 +181,7 @@ class Signature(_Model):
     rx: AwareDatetime | None = None
 
 
-class Pledge(_Model):
+class Pledge(_Whole):
     """A year's pledge. ``version`` is what a signature must name."""
 
     version: int

@@ -15,12 +15,10 @@ from tests.support.paths import ROOT
 from tests.support.waiting import wait_until
 from tests.tools.running.serve.running import Served
 from thidua import events
-from thidua.client.access import read_token_digest
 
 pytestmark = pytest.mark.system
 
 YEAR = "BNV/CUM1/2027"
-TOKEN = "thidua-read-example"
 UNITS = ("AA", "BB", "CC", "DD", "EE")
 
 
@@ -48,17 +46,29 @@ def write_example(path):
     return text
 
 
+def send_after_a_mistake(authority, office, file):
+    """Send the file with a mistake and as a dry run, neither of which may reach the log, and then as it is."""
+    text = file.read_text(encoding="utf-8")
+    position = authority.read("/v1/status").data["position"]
+    mistyped = text.replace('"EE"', '"EF"', 1)
+    assert "would be refused" in run(office, "event", "send", "-", stdin=mistyped, code=3)
+    tried = run(office, "event", "send", file, "--dry-run")
+    assert tried.count("would be recorded") == text.count("\n")
+    assert authority.read("/v1/status").data["position"] == position
+    run(office, "event", "send", file)
+
+
 def audit(served, authority, folder):
     """Issue a read token, and return what goes wrong when an auditor runs every command on the site's log."""
     token = folder / "ma-xem.txt"
-    token.write_text(TOKEN)
-    issued = events.ReadTokenIssued(
-        digest=read_token_digest(TOKEN), name="Thanh tra", purpose="auditor"
-    )
+    made = thidua.new_read_token()
+    token.write_text(made.secret)
+    issued = events.ReadTokenIssued(digest=made.digest, name="Thanh tra", purpose="auditor")
     served.wait_until_verifiable(authority.publish(issued, "BNV").position)
     checkpoint = f"{served.url}/archive/checkpoint"
     wait_until(
-        lambda: httpx.get(checkpoint, headers={"Thidua-Access": TOKEN}).is_success, "the token"
+        lambda: httpx.get(checkpoint, headers={"Thidua-Access": made.secret}).is_success,
+        "the token",
     )
     policy = served.data / "secrets/founding/policy.txt"
     return audit_with_every_command(served.url, policy, folder / "audit", token)
@@ -78,7 +88,7 @@ def test_programs_open_a_year_and_elect_the_next_chair(tmp_path):
             assert authority.publish(events.ClockAdvanced(to=to), "BNV")
 
         advance("2127-01-05")
-        run(office, "event", "send", tmp_path / "open_year.jsonl")
+        send_after_a_mistake(authority, office, tmp_path / "open_year.jsonl")
         assert run(office, "event", "send", tmp_path / "open_year.jsonl").count(
             "a repeat"
         ) == text.count("\n")

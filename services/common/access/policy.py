@@ -74,7 +74,7 @@ POLICY: Final = (
     AccessRule(AccessLevel.MEMBER, "/thong-ke /in-thu /in-thu.docx"),
     AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien /truc-tiep/**"),
     # The portal: the API and the archive.
-    AccessRule(AccessLevel.MEMBER, "/v1/feed /v1/key-leak"),
+    AccessRule(AccessLevel.MEMBER, "/v1/feed /v1/key-leak /v1/rehearsals"),
     AccessRule(AccessLevel.CALENDAR, "/v1/units/*/calendar.ics", _READ),
     AccessRule(
         AccessLevel.MEMBER, "/v1/cycles/** /v1/units/** /v1/clusters/** /v1/keys /v1/outcome"

@@ -86,6 +86,20 @@ def identify_reader(
     )
 
 
+def identify_signer(
+    session: str, directory: KeyDirectory, *, origin: str, real_now: datetime
+) -> Key | AccessDenial:
+    """Return the office's active key that signed *session*, or the reason why it could send no event."""
+    key = _verify_session_key(session, directory, origin, int(real_now.timestamp()))
+    if isinstance(key, AccessDenial):
+        return key
+    if key.status != "active" or key.has_expired(directory.now):
+        return AccessDenial(Code.KEY_EXPIRED, {"kid": key.kid, "status": key.status})
+    if key.use == "accept":
+        return AccessDenial(Code.SIGN_IN_REQUIRED, {})
+    return check_office_key(key) or key
+
+
 def check_office_key(key: Key) -> AccessDenial | None:
     """Deny access to a service's key: no service reads through the site, and a leaked one may be irrevocable."""
     if key.owner.startswith("/services/"):

@@ -11,7 +11,7 @@ from services.door.evidence.migration import MigratingStore
 from services.door.evidence.mirror import MirroredStore
 from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
 from thidua.errors import MalformedError, SettingsError
-from thidua.file_types import DEFAULT_TYPES, EXTENSIONS
+from thidua.file_types import DEFAULT_MAX_BYTES, DEFAULT_TYPES, EXTENSIONS
 from thidua.language import message_of
 from thidua.signing import SigningKey
 from thidua_server.service.bucket import BucketAddress
@@ -70,7 +70,7 @@ class EvidenceStoreSettings(Settings):
 class EvidenceSettings(EvidenceStoreSettings):
     """The settings for evidence files. Without a folder, the door accepts no files and needs no key."""
 
-    evidence_max_bytes: Annotated[int, Field(ge=1, le=2**40)] = 50 * 1024 * 1024
+    evidence_max_bytes: Annotated[int, Field(ge=1, le=2**40)] = DEFAULT_MAX_BYTES
     """Maximum size of one file in bytes."""
     evidence_quota: Annotated[int, Field(ge=1)] = 5 * 1024**3
     """Maximum total size in bytes of one unit's files, across all years."""

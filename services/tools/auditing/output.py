@@ -9,6 +9,7 @@ from typing import Any, Final
 from services.reporting.engine.columns import canonical_json
 from services.reporting.projections.catalogue import ALL
 from services.reporting.queries.open_data import CURRENT
+from services.tools.auditing.exporting import DICTIONARY, SUMS
 from services.tools.auditing.names import with_names
 from thidua.clock import LOCAL, parse_instant
 from thidua.language import Language, both, concat, in_language, join
@@ -267,9 +268,7 @@ def _format_note(chain: Explanation, note: Note, language: Language) -> str:
 
 
 def format_export(exported: ExportResult, to: Path) -> str:
-    """Format the list of exported files and the reason for each empty table."""
-    lines = [f"{value}  {name}" for name, value in sorted(exported.files.items())]
-    lines += [concat(f"– {name}: ", why) for name, why in sorted(exported.empty.items())]
+    """Format a summary of an export. Its folder has each file's hash, and the reason for each empty table."""
     advice = []
     if any(name.startswith(f"{CURRENT}/") for name in exported.files):
         use = both(
@@ -279,8 +278,6 @@ def format_export(exported: ExportResult, to: Path) -> str:
     return join(
         "\n",
         [
-            *lines,
-            "",
             concat(
                 both(
                     f"Đã ghi {len(exported.files)} tệp vào",
@@ -288,6 +285,10 @@ def format_export(exported: ExportResult, to: Path) -> str:
                     en_alone=f"{len(exported.files)} files written to",
                 ),
                 f" {to}",
+            ),
+            both(
+                f"Mã băm của từng tệp ở {SUMS}. Có {len(exported.empty)} bảng không có dòng nào; xem {DICTIONARY}.",
+                f"{SUMS} has the hash of each file. Tables without rows: {len(exported.empty)}; see {DICTIONARY}.",
             ),
             *advice,
         ],

@@ -14,7 +14,7 @@ from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
-from thidua.deciding.batch import BatchDecider, InboxItem, Signer, read_item
+from thidua.deciding.batch import BatchDecider, DecidedBatch, InboxItem, Signer, read_item
 from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import ChainHead, ServiceState
@@ -93,22 +93,28 @@ class PureDoor:
 
     def send(self, jws: str, *, arrival: datetime) -> Reply:
         """Process every deadline that is due, then judge one event."""
+        batch = self.decide(jws, arrival)
+        if batch.answers:
+            raise NotJudgedError(str(batch.answers))
+        event_hash = parse_jws(jws).hash
+        receipt = next(entry.new for entry in batch.entries if entry.hash == event_hash).receipt
+        assert receipt is not None  # noqa: S101 - a publisher's entry always has one
+        document = {"outcome": receipt.outcome, "position": 1, "code": receipt.code}
+        return Reply(202, {key: value for key, value in document.items() if value is not None})
+
+    def decide(self, jws: str, arrival: datetime, *, dry: bool = False) -> DecidedBatch[Any]:
+        """Return what the event's service makes of it, and append those entries with all that follows from them."""
         rx_ms = to_ms(arrival)
         self._settle(rx_ms)
-        parsed = parse_jws(jws)
-        kind = json.loads(parsed.payload)["type"]
+        kind = json.loads(parse_jws(jws).payload)["type"]
         decider = self._deciders.get(service_of(kind) or "")
         if decider is None:
             raise NotJudgedError(kind)
-        batch = decider.decide([read_item(InboxItem("1-0", rx_ms, jws.encode()))])
-        if batch.answers:
-            raise NotJudgedError(str(batch.answers))
-        receipt = next(entry.new for entry in batch.entries if entry.hash == parsed.hash).receipt
-        assert receipt is not None  # noqa: S101 - a publisher's entry always has one
-        self._append([entry.new.raw for entry in batch.entries])
-        self._wake_all(rx_ms)
-        document = {"outcome": receipt.outcome, "position": 1, "code": receipt.code}
-        return Reply(202, {key: value for key, value in document.items() if value is not None})
+        batch = decider.decide([read_item(InboxItem("1-0", rx_ms, jws.encode(), dry=dry))])
+        if batch.entries:
+            self._append([entry.new.raw for entry in batch.entries])
+            self._wake_all(rx_ms)
+        return batch
 
     def _settle(self, until: int) -> None:
         """Fire every deadline up to *until*, each at its own time."""

@@ -22,7 +22,7 @@ from thidua.errors import ThiduaError
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
 from thidua.operating_system import write_every_letter
-lazy from thidua.cli.answers import MachineFaultError, fail
+lazy from thidua.cli.answers import Exit, MachineFaultError, fail
 lazy from thidua.deciding.judge_versions import CHANGES
 
 if TYPE_CHECKING:
@@ -47,6 +47,35 @@ OWN: Final = {
     "trustee": "thidua.cli.trustee:app",
 }
 """The library's commands and command groups, each as ``module:name``."""
+OF_SERVICES: Final = frozenset(
+    {
+        *(
+            "access",
+            "admin",
+            "alerts",
+            "backup",
+            "backups",
+            "commit-point",
+            "demo",
+            "diff",
+            "discard",
+        ),
+        *(
+            "doctor",
+            "duties",
+            "explain",
+            "export",
+            "init",
+            "log",
+            "minutes",
+            "notifications",
+            "paper",
+        ),
+        *("parked", "recheck", "recover", "repair", "replace-keys", "replay", "restore"),
+        *("second-place", "serve", "status", "upgrade", "vault"),
+    }
+)
+"""The commands that ``thidua-services`` registers."""
 
 
 def main() -> None:
@@ -63,6 +92,13 @@ def main() -> None:
 def _run_command() -> None:
     known = OWN | {point.name: point.value for point in entry_points(group="thidua.commands")}
     name = sys.argv[1] if len(sys.argv) > 1 else ""
+    if name in OF_SERVICES - known.keys():
+        missing = both(
+            f"Lệnh thidua {name} thuộc gói thidua-services, chưa được cài ở đây. Trong thư mục mã nguồn, hãy chạy:",
+            f"thidua {name} is part of the package thidua-services, which is not installed here. In the checkout, run:",
+        )
+        echo(concat(missing, " pip install --only-binary :all: ./shared ."), err=True)
+        sys.exit(Exit.USAGE)
     tree = (
         _build_command_tree({name: known[name]}) if name in known else _build_help_only_app(known)
     )

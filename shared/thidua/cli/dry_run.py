@@ -1,44 +1,39 @@
-"""``thidua event send --dry-run``: the trial of a file's events."""
+"""``thidua event send --dry-run``: the trial of one event, or the rehearsal of several."""
 
-from dataclasses import asdict, replace
-from typing import Final
+from collections.abc import Iterator
+from dataclasses import asdict
+from typing import Any, Final
 
 from thidua.cli.answers import Exit, note, show
+from thidua.client.rehearsal import Derived, Rehearsal, rehearse_events
 from thidua.client.trial import try_event
+from thidua.contracts import EventData
+from thidua.contracts.units import RankingConsolidated
 from thidua.language import both, concat, join
 lazy from thidua.client.outgoing import Outgoing
 lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.client.rehearsal import Trial
 
+PATIENCE_SECONDS: Final = 30.0
+"""How long a command waits for the site to catch up with the log."""
 _LABELS: Final = {
     "would-be-recorded": both("sẽ được ghi", "would be recorded"),
     "would-be-refused": both("sẽ bị từ chối", "would be refused"),
     "valid-locally": both("đúng mẫu", "valid locally"),
 }
-_EARLIER_EVENTS: Final = both(
-    "ảnh hưởng của các sự kiện đứng trước trong tệp, vì mỗi sự kiện được xét riêng",
-    "the effect of the file's earlier events, because each is tried alone",
-)
 
 
 def try_events(client: PublisherClient, events: list[Outgoing], *, as_json: bool) -> int:
-    """Try each event, print the answers and what was not checked, and return the exit code."""
-    for event in events:
-        # A used ID rejects the whole file, also while the server is unreachable.
-        client.outbox.check_queueable(event)
-    trials = [try_event(client, event) for event in events]
-    trials[1:] = [
-        replace(trial, not_checked=(*trial.not_checked, _EARLIER_EVENTS)) for trial in trials[1:]
-    ]
-    documents = []
-    lines = []
-    for event, trial in zip(events, trials, strict=True):
-        documents.append(
-            {"id": event.id, "type": event.type, "subject": event.subject, **asdict(trial)}
-        )
-        lines.append(join("\t", [_LABELS[trial.state], event.id, event.type, event.subject]))
-        if trial.reason:
-            lines.append(concat("\t", join(": ", filter(None, [trial.code, trial.reason]))))
-    show({"dry_run": True, "events": documents}, lines, as_json=as_json)
+    """Try the events, print the answers and what was not checked, and return the exit code."""
+    if len(events) == 1:
+        rehearsal = Rehearsal((try_event(client, events[0]),))
+    else:
+        rehearsal = rehearse_events(client, events, PATIENCE_SECONDS)
+    trials = rehearsal.trials
+    lines = [line for pair in zip(events, trials, strict=True) for line in trial_lines(*pair)]
+    lines += [line for derived in rehearsal.derived for line in _derived_lines(derived)]
+    show({"dry_run": True, **rehearsal_document(events, rehearsal)}, lines, as_json=as_json)
+    note_remarks(rehearsal)
     for text in dict.fromkeys(text for trial in trials for text in trial.not_checked):
         note(concat(both("Chưa kiểm tra", "Not checked"), ": ", text))
     note(
@@ -47,11 +42,50 @@ def try_events(client: PublisherClient, events: list[Outgoing], *, as_json: bool
             "Only a trial: the log and the outbox are unchanged.",
         )
     )
-    states = {trial.state for trial in trials}
-    if "valid-locally" in states:
+    if any(trial.state == "valid-locally" for trial in trials):
         return Exit.NOT_CHECKED
-    if states == {"would-be-recorded"}:
+    if rehearsal:
         return Exit.GOOD
-    if states == {"would-be-refused"}:
-        return Exit.REFUSED
-    return Exit.PARTLY
+    return Exit.PARTLY if any(trials) and not rehearsal.obstacles else Exit.REFUSED
+
+
+def rehearsal_document(events: list[Outgoing], rehearsal: Rehearsal) -> dict[str, Any]:
+    """Return a rehearsal for JSON output."""
+    return {
+        "events": [
+            {"id": event.id, "type": event.type, "subject": event.subject, **asdict(trial)}
+            for event, trial in zip(events, rehearsal.trials, strict=True)
+        ],
+        "derived": [{**one._asdict(), "data": _as_json(one.data)} for one in rehearsal.derived],
+        "obstacles": rehearsal.obstacles,
+        "questions": rehearsal.questions,
+        "information": rehearsal.information,
+    }
+
+
+def trial_lines(event: Outgoing, trial: Trial) -> Iterator[str]:
+    yield join("\t", [_LABELS[trial.state], event.id, event.type, event.subject])
+    if trial.reason:
+        yield concat("\t", join(": ", filter(None, [trial.code, trial.reason])))
+
+
+def note_remarks(rehearsal: Rehearsal) -> None:
+    """Print what the desk's review would say."""
+    for label, texts in (
+        (both("Cần xử lý trước", "Obstacle"), rehearsal.obstacles),
+        (both("Hãy kiểm tra", "Please check"), rehearsal.questions),
+        (both("Lưu ý", "Note"), rehearsal.information),
+    ):
+        for text in texts:
+            note(concat(label, ": ", text))
+
+
+def _derived_lines(derived: Derived) -> Iterator[str]:
+    yield join("\t", [both("sẽ phát sinh", "would follow"), derived.type, derived.subject])
+    if isinstance(derived.data, RankingConsolidated):
+        for row in derived.data.rows:
+            yield f"\t{row.rank}\t{row.unit}\t{row.total}"
+
+
+def _as_json(data: object) -> object:
+    return data.model_dump(mode="json") if isinstance(data, EventData) else data

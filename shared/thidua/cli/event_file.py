@@ -15,7 +15,7 @@ from thidua.refusals.fact_words import expectation
 from thidua.signing.strict_json import parse_integer, parse_payload, reject_duplicate_keys
 from thidua.text import composed
 
-ATTRIBUTES: Final = ("correction", "onbehalfof", "document", "stated")
+ATTRIBUTES: Final = ("correction", "replaces", "onbehalfof", "document", "stated")
 _DECODER: Final = json.JSONDecoder(object_pairs_hook=reject_duplicate_keys, parse_int=parse_integer)
 _NOT_BLANK: Final = re.compile(r"[^\s\ufeff]")
 """A file that was joined from several has a byte order mark before each."""

@@ -5,7 +5,7 @@ import sys
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, NoReturn
 
 import typer
 
@@ -34,19 +34,23 @@ from thidua.cli.dry_run import try_events
 from thidua.cli.event_file import ATTRIBUTES, FileEvent, UnreadableError, find_faults, parse_events
 from thidua.cli.follow import follow_events
 from thidua.cli.help import command_help
+from thidua.cli.ordered_sending import note_unsent, rehearse_or_exit, send_in_order
+from thidua.client.rehearsal import MAX_EVENTS, find_undoing
+from thidua.client.results import undone_reason
+from thidua.client.sandbox_events import is_sandbox
 from thidua.client.validation import FormFaultsError
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RejectError, RetryError
+from thidua.example_units import require_no_example_unit
 from thidua.given_files import LARGE_FILE, read_file, read_stream
-from thidua.language import both, concat, english, message_of
+from thidua.language import both, concat, english, join, message_of
 from thidua.os_errors import os_reason
 from thidua.refusals import Code
 from thidua.text_files import as_utf8, has_lost_letters
 lazy from thidua.client.outbox import Item
-
-MAX_EVENTS = 1000
-"""The maximum number of events in one file."""
+lazy from thidua.client.outgoing import Outgoing
+lazy from thidua.client.publisher_client import PublisherClient
 
 app = typer.Typer(
     help=both("Ký, gửi và theo dõi sự kiện.", "Sign, send and follow events."),
@@ -59,8 +63,8 @@ File = Annotated[
     Path,
     typer.Argument(
         help=both(
-            'Tệp JSON có "type", "subject", "data" và có thể thêm "id", "correction", "onbehalfof", "document", "stated", hoặc nhiều sự kiện như vậy (mảng JSON, danh sách "events", hoặc mỗi dòng một sự kiện); - là đầu vào chuẩn.',
-            'JSON file with "type", "subject", "data" and optionally "id", "correction", "onbehalfof", "document" and "stated", or several of these (a JSON array, an "events" list, or one on each line); - for standard input.',
+            'Tệp JSON có "type", "subject", "data" và có thể thêm "id", "correction", "replaces", "onbehalfof", "document", "stated", hoặc nhiều sự kiện như vậy (mảng JSON, danh sách "events", hoặc mỗi dòng một sự kiện); - là đầu vào chuẩn.',
+            'JSON file with "type", "subject", "data" and optionally "id", "correction", "replaces", "onbehalfof", "document" and "stated", or several of these (a JSON array, an "events" list, or one on each line); - for standard input.',
         )
     ),
 ]
@@ -227,9 +231,11 @@ def sign_event(
     ví dụ cho mọi loại sự kiện. Có thể ghi các tùy chọn vào thidua.toml trong thư mục làm việc, như key_file =
     "lca.pem".
 
-    Sự kiện đã gửi nằm vĩnh viễn trong sổ, nên hãy thử trước bằng --dry-run.
+    Sự kiện đã gửi nằm vĩnh viễn trong sổ, nên hãy thử trước bằng --dry-run. Tệp có nhiều sự kiện được xét thử
+    toàn bộ trước: nếu có một sự kiện sẽ bị từ chối thì không gửi gì. Sau đó lệnh gửi lần lượt, và dừng ở sự kiện
+    đầu tiên chưa được ghi.
 
-    Mã thoát 0: đã ghi; 3: bị từ chối hoặc sai mẫu; 7: đã giữ trong hộp gửi, chưa gửi được.
+    Mã thoát 0: đã ghi; 3: bị từ chối hoặc sai mẫu; 7: chưa gửi được, hãy chạy lại lệnh.
     """,
     examples=[
         'echo \'{"id": "report-1", "type": "report-submitted",',
@@ -259,6 +265,16 @@ def send_event(
             ),
         ),
     ] = False,
+    keep_going: Annotated[
+        bool,
+        typer.Option(
+            "--keep-going",
+            help=both(
+                "Không xét thử: xếp cả tệp vào hộp gửi, kể cả khi mất mạng, và gửi tiếp sau sự kiện bị từ chối.",
+                "Do not rehearse: queue the whole file, also in an outage, and go on after a refusal.",
+            ),
+        ),
+    ] = False,
     as_json: AsJson = False,
 ) -> None:
     """
@@ -268,9 +284,11 @@ def send_event(
     /en/tro-giup/su-kien has an example of every event type. The options can also be kept in thidua.toml in
     the working folder, such as key_file = "lca.pem".
 
-    A sent event stays in the log permanently, so try it with --dry-run first.
+    A sent event stays in the log permanently, so try it with --dry-run first. Several events are rehearsed
+    first, and nothing is sent if one would be refused. They are then sent in order, up to the first that is not
+    recorded.
 
-    Exit 0: recorded; 3: refused or invalid; 7: stored in the outbox but not delivered yet.
+    Exit 0: recorded; 3: refused or invalid; 7: not delivered yet, so run the command again.
     """
     events = [event.outgoing() for event in _read_valid_events(file)]
     settings = identity(
@@ -278,39 +296,100 @@ def send_event(
     )
     client = settings.client(wait=wait)
     with closing(client.door):
+        if not is_sandbox(client.publisher.origin):
+            require_no_example_unit(events)
         if dry_run:
             raise typer.Exit(try_events(client, events, as_json=as_json))
-        queued = client.queue_all(events)
-        blocked: dict[str, str] = {}
-        try:
-            flushed = client.flush()
-        except RetryError as error:
-            note(error)
+        if len(events) == 1 or keep_going:
+            items = _send_all(client, events)
+            undone = _find_undone(client, events, items)
         else:
-            blocked = flushed.held
-            # Nothing else would tell of an earlier event that this command has delivered.
-            for refused in flushed.refused:
-                if all(refused.n != item.n for item in queued):
-                    note(line_of(refused))
-            note_delivery(client)
-    items: list[Item] = [
-        replace(client.outbox.item(item.n), is_repeat=item.is_repeat) for item in queued
-    ]
-    show(
-        {"events": [document_of(item) for item in items]},
-        [line_of(item) for item in items],
-        as_json=as_json,
-    )
+            items = _rehearse_and_send(client, events, as_json=as_json)
+            undone = {}
+    _report(client, items, undone, len(events) - len(items), as_json=as_json)
+
+
+def _send_all(client: PublisherClient, events: list[Outgoing]) -> list[Item]:
+    queued = client.queue_all(events)
+    if _flush(client, queued):
+        note_delivery(client)
+    return [replace(client.outbox.item(item.n), is_repeat=item.is_repeat) for item in queued]
+
+
+def _rehearse_and_send(
+    client: PublisherClient, events: list[Outgoing], *, as_json: bool
+) -> list[Item]:
+    planned = client.outbox.preview(events, client.now(), origin=client.publisher.origin)
+    if client.outbox.unsent:
+        # Unlike a flush, queueing refuses an address that is not the outbox's own log.
+        client.queue_all([])
+        # What waits goes first, so the rehearsal must see its effect.
+        _flush(client, [item for item in planned if item.is_repeat])
+    rehearse_or_exit(client, events, as_json=as_json)
+    items = list(send_in_order(client, events))
+    note_delivery(client)
+    return items
+
+
+def _flush(client: PublisherClient, own: list[Item]) -> bool:
+    """Send the outbox, name the refusals of other events than the file's *own*, and return whether it could try."""
+    try:
+        flushed = client.flush()
+    except RetryError as error:
+        note(error)
+        return False
+    # Nothing else would tell of an earlier event that this command has delivered.
+    for refused in flushed.refused:
+        if all(refused.n != item.n for item in own):
+            note(line_of(refused))
+    return True
+
+
+def _find_undone(
+    client: PublisherClient, events: list[Outgoing], items: list[Item]
+) -> dict[int, int]:
+    """Return the position that has undone each repeat without an ID, by the item's number."""
+    undone = {}
+    for event, item in zip(events, items, strict=True):
+        if event.is_known_by_content and item.is_repeat:
+            latest = client.outbox.latest_about(event)
+            if latest and latest.n == item.n and (position := find_undoing(client, item)):
+                undone[item.n] = position
+    return undone
+
+
+def _report(
+    client: PublisherClient,
+    items: list[Item],
+    undone: dict[int, int],
+    unsent: int,
+    *,
+    as_json: bool,
+) -> NoReturn:
+    """Print the results, and exit. *unsent* counts the file's later events, which were not even queued."""
+    documents = list(map(document_of, items))
+    lines = list(map(line_of, items))
+    for index, item in enumerate(items):
+        if position := undone.get(item.n):
+            documents[index] |= {"state": "undone", "undone_by": position}
+            label = both("không còn hiệu lực", "no longer in force")
+            line = join("\t", [label, str(item.n), item.id, item.type, item.subject])
+            lines[index] = concat(line, "\n\t", undone_reason(position))
+    show({"events": documents, "unsent": unsent}, lines, as_json=as_json)
     note_blockers(client.outbox, items)
     code = delivery_outcome(client, items)
-    if Code.KEY_UNKNOWN in blocked.values():
+    if undone:
+        code = Exit.REFUSED if len(undone) == len(items) else Exit.PARTLY
+    if any(hold.summary == Code.KEY_UNKNOWN for hold in client.held_back.values()):
         note(
             both(
                 "Hãy kiểm tra tên khóa, hoặc đề nghị cơ quan chủ trì đăng ký khóa trước: thidua keygen --help",
                 "Check the key's name, or have the authority register the key first: thidua keygen --help",
             )
         )
-    if code is Exit.UNAVAILABLE:
+    if unsent:
+        note_unsent(unsent)
+    elif code is Exit.UNAVAILABLE:
         note(
             both(
                 "Đã giữ trong hộp gửi; gửi tiếp: thidua outbox flush",

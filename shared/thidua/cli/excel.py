@@ -17,7 +17,7 @@ from thidua.cli.terminal import echo, localised
 from thidua.client.neutral_names import with_neutral_names
 from thidua.client.validation import faults_in
 from thidua.errors import RejectError
-from thidua.excel.cited_files import CitedFiles
+from thidua.excel.cited_files import CitedFiles, check_named_files
 from thidua.excel.evidence import beside
 from thidua.excel.faults import ExcelMissingError
 from thidua.excel.importing import UNSENT, OutboxSending, Sent, require_one_version_each, send_all
@@ -302,6 +302,8 @@ def import_workbook(
     events, report = _load_events(
         file, settings.values.get("source", ""), _make_rules_lookup(sources, cycle), files
     )
+    if report is not None and not report.faults:
+        check_named_files(settings, files.values())
     if report is not None and (report.faults or dry_run):
         _print_report(report, as_json=as_json)
         raise typer.Exit(Exit.REFUSED if report.faults else 0)

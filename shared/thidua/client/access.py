@@ -1,9 +1,10 @@
 """Credentials for reading an installation that only members may read: sessions signed with a key, and read-only tokens."""
 
 import hashlib
+import secrets
 from collections.abc import Mapping
 from http import HTTPStatus
-from typing import Annotated, Final
+from typing import Annotated, Final, NamedTuple
 
 from pydantic import Field, StringConstraints
 
@@ -39,6 +40,19 @@ def sign_session(origin: str, kid: str, key: SigningKey) -> str:
 def read_token_digest(token: str) -> str:
     """Return the hash under which a read-only access token is registered in the log."""
     return encode_base64url(hashlib.sha256(token.encode()).digest())
+
+
+class NewReadToken(NamedTuple):
+    """A read token's ``secret``, which its reader gets, and the ``digest`` that ``read-token-issued`` publishes."""
+
+    secret: str
+    digest: str
+
+
+def new_read_token() -> NewReadToken:
+    """Return a random read token. It is valid once the authority has published its digest."""
+    secret = READ_TOKEN_PREFIX + secrets.token_urlsafe(32)
+    return NewReadToken(secret, read_token_digest(secret))
 
 
 def is_challenge(status: int, headers: Mapping[str, str]) -> bool:

@@ -1,19 +1,19 @@
 """The client for programs that use asyncio."""
 
 import asyncio
-from collections.abc import AsyncGenerator, Callable, Collection
+from collections.abc import AsyncGenerator, Callable, Collection, Iterable
 from functools import partial
 from typing import Any, Final, Literal, Self, Unpack, overload
 lazy import os
 
 from thidua.client.call import Call, stop_if_cancelled, when_queued
-from thidua.client.client import Attributes, Client
+from thidua.client.client import Attributes, Client, Step
 from thidua.client.reading import Reading, items_of
 from thidua.client.turns import Line, Workers
 lazy from thidua import reads
 lazy from thidua.client.feed import FeedEvent
+lazy from thidua.client.rehearsal import Rehearsal, Trial
 lazy from thidua.client.results import Result
-lazy from thidua.client.trial import Trial
 lazy from thidua.client.typed_reads import AsOf
 lazy from thidua.contracts import EventData
 lazy from thidua.contracts.base import EvidenceV3
@@ -105,6 +105,10 @@ class AsyncClient:
         """Do what :meth:`Client.dry_run` does."""
         return await self._run(lambda: self._client.dry_run(event, subject, **attributes))
 
+    async def rehearse(self, steps: Iterable[Step]) -> Rehearsal:
+        """Do what :meth:`Client.rehearse` does."""
+        return await self._run(lambda: self._client.rehearse(steps))
+
     async def flush(
         self, *, patience: float = 0.0, resend: Collection[str] = (), give_up: Collection[str] = ()
     ) -> list[Result]:
@@ -128,7 +132,7 @@ class AsyncClient:
 
     async def read_reports(
         self, subject: str, *, unit: str | None = None, as_of: AsOf = None
-    ) -> tuple[reads.Report, ...]:
+    ) -> reads.Rows[reads.Report]:
         """Do what :meth:`Client.read_reports` does."""
         return await self._run(lambda: self._client.read_reports(subject, unit=unit, as_of=as_of))
 
@@ -136,7 +140,7 @@ class AsyncClient:
         """Do what :meth:`Client.read_ranking` does."""
         return await self._run(lambda: self._client.read_ranking(subject, as_of=as_of))
 
-    async def read_ballots(self, subject: str, *, as_of: AsOf = None) -> tuple[reads.Ballot, ...]:
+    async def read_ballots(self, subject: str, *, as_of: AsOf = None) -> reads.Rows[reads.Ballot]:
         """Do what :meth:`Client.read_ballots` does."""
         return await self._run(lambda: self._client.read_ballots(subject, as_of=as_of))
 
@@ -150,7 +154,7 @@ class AsyncClient:
 
     async def read_tasks(
         self, *, unit: str | None = None, lang: Literal["vi", "en"] = "vi"
-    ) -> tuple[reads.Task, ...]:
+    ) -> reads.Rows[reads.Task]:
         """Do what :meth:`Client.read_tasks` does."""
         return await self._run(lambda: self._client.read_tasks(unit=unit, lang=lang))
 

@@ -3,7 +3,7 @@
 import math
 import os
 import time
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from datetime import date
@@ -29,15 +29,18 @@ from thidua.client.identity import NAMES, PROJECT_FILE, Identity, SettingValueEr
 from thidua.client.outgoing import EventId, Outgoing
 from thidua.client.publisher_client import PublisherClient
 from thidua.client.reading import Reading, SiteBehindError, fetch_document, items_of
+from thidua.client.rehearsal import Rehearsal, Trial, find_undoing, rehearse_events
 from thidua.client.results import (
     Recorded,
     Refused,
     Result,
+    Undone,
     earlier_refusal_reason,
     result_of,
     time_waited,
+    undone_reason,
 )
-from thidua.client.trial import Trial, try_event
+from thidua.client.trial import try_event
 from thidua.client.typed_reads import AsOf, Route, query_of
 from thidua.client.uploading import File, upload
 from thidua.client.uploads import EvidenceClient
@@ -64,9 +67,14 @@ _ANOTHER_WORKER: Final = both(
 class Attributes(TypedDict, total=False):
     event_id: EventId | None
     correction: str | None
+    replaces: str | None
     onbehalfof: str | None
     document: str | None
     stated: date | str | None
+
+
+type Step = tuple[EventData, str] | tuple[EventData, str, Attributes]
+"""An event with its subject, and optionally the keywords that ``publish`` would get."""
 
 
 class _NotJoinedError(RejectError):
@@ -173,7 +181,8 @@ class Client:
         Validate an event, store it in the outbox, send it and wait for the decision.
 
         A refusal or an outage is a result. A ``RejectError`` means that nothing was queued. Repeating a call
-        is safe, and returns the first one's current result. The other keywords are those of
+        is safe, and returns the first one's current result; without an ID, that is ``Undone`` once the event is
+        out of force. The other keywords are those of
         ``PublisherClient.publish``.
         """
         check_attributes("publish", attributes)
@@ -186,6 +195,9 @@ class Client:
                 earlier = sender.outbox.stored_answer(item.n)
             delay = _deliver(sender, item, deadline)
             result = self._note_result(sender, sender.outbox.item(item.n), delay)
+            is_guessed = item.is_repeat and attributes.get("event_id") is None
+            if is_guessed and (undone_by := find_undoing(sender, item)):
+                result = Undone(item.id, undone_by, str(undone_reason(undone_by)))
         result = replace(result, is_repeat=item.is_repeat)
         if isinstance(result, Refused) and result.receipt == earlier:
             return replace(result, reason=str(earlier_refusal_reason(result.receipt)))
@@ -198,8 +210,25 @@ class Client:
         outgoing = Outgoing.of(type_name(event), subject, event, **attributes)
         with self._open_sender(self._timeout) as sender:
             trial = try_event(sender, outgoing)
+        return _with_plain_texts(trial)
+
+    @_noting_remedy()
+    def rehearse(self, steps: Iterable[Step]) -> Rehearsal:
+        """
+        Ask what publishing several events in order would give, and change nothing.
+
+        Each step is ``(event, subject)``, or ``(event, subject, keywords)`` with the keywords of :meth:`dry_run`
+        in a dictionary. Raise ``RetryError`` in an outage.
+        """
+        events = [_checked_step(*step) for step in steps]
+        with self._open_sender(2 * self._timeout) as sender:
+            rehearsal = rehearse_events(sender, events, self._timeout)
         return replace(
-            trial, reason=str(trial.reason), not_checked=tuple(map(str, trial.not_checked))
+            rehearsal,
+            trials=tuple(map(_with_plain_texts, rehearsal.trials)),
+            obstacles=tuple(map(str, rehearsal.obstacles)),
+            questions=tuple(map(str, rehearsal.questions)),
+            information=tuple(map(str, rehearsal.information)),
         )
 
     @_noting_remedy()
@@ -255,7 +284,7 @@ class Client:
 
     def read_reports(
         self, subject: str, *, unit: str | None = None, as_of: AsOf = None
-    ) -> tuple[reads.Report, ...]:
+    ) -> reads.Rows[reads.Report]:
         """Return the current reports of a *unit*, by default this client's, in the year *subject*."""
         return self._read_typed(
             routes.REPORTS, query_of(as_of), subject=subject, unit=unit or self.unit
@@ -265,7 +294,7 @@ class Client:
         """Return the newest ranking of the year *subject*, or ``None`` until scoring has been closed."""
         return self._read_typed(routes.RANKING, query_of(as_of), subject=subject)
 
-    def read_ballots(self, subject: str, *, as_of: AsOf = None) -> tuple[reads.Ballot, ...]:
+    def read_ballots(self, subject: str, *, as_of: AsOf = None) -> reads.Rows[reads.Ballot]:
         """Return the ballots of the year *subject*."""
         return self._read_typed(routes.BALLOTS, query_of(as_of), subject=subject)
 
@@ -279,7 +308,7 @@ class Client:
 
     def read_tasks(
         self, *, unit: str | None = None, lang: Literal["vi", "en"] = "vi"
-    ) -> tuple[reads.Task, ...]:
+    ) -> reads.Rows[reads.Task]:
         """Return what a *unit* or an authority, by default this client's, must or may do now, the most urgent first."""
         return self._read_typed(routes.TASKS, {"lang": lang}, unit=unit or self.unit)
 
@@ -426,6 +455,18 @@ class Client:
         if isinstance(result, Recorded):
             self._written_position = max(self._written_position, result.position)
         return result
+
+
+def _checked_step(event: EventData, subject: str, attributes: Attributes | None = None) -> Outgoing:
+    attributes = attributes or {}
+    check_attributes("rehearse", attributes)
+    outgoing = Outgoing.of(type_name(event), subject, event, **attributes)
+    outgoing.check()
+    return outgoing
+
+
+def _with_plain_texts(trial: Trial) -> Trial:
+    return replace(trial, reason=str(trial.reason), not_checked=tuple(map(str, trial.not_checked)))
 
 
 def check_attributes(method: str, attributes: Attributes) -> None:

@@ -11,7 +11,7 @@ from typing import Any
 
 import httpx
 
-from thidua.client.access import sign_session
+from thidua.client.access import ACCESS_HEADER, sign_session
 from thidua.client.answers import (
     NoVerdictError,
     has_fields,
@@ -378,6 +378,19 @@ class DoorClient:
         if self.wants_signed_receipts:
             headers["prefer"] += ", signed"
         return self.request("POST", "/v1/events", is_expected, content=content, headers=headers)
+
+    def request_as(
+        self,
+        publisher: Publisher,
+        method: str,
+        path: str,
+        is_expected: Callable[[Any], bool],
+        **options: Any,
+    ) -> Reply:
+        """Make a request with a session of *publisher*, also on a public site and in place of a read token."""
+        auth = replace(self._proof, access=None).auth
+        headers = {ACCESS_HEADER: publisher.session(), "content-type": "application/json"}
+        return self.request(method, path, is_expected, auth=auth, headers=headers, **options)
 
     def request(
         self, method: str, path: str, is_expected: Callable[[Any], bool], **options: Any

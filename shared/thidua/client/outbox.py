@@ -18,7 +18,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 lazy import sqlite3
 
 from thidua.client.call import stop_if_cancelled
@@ -35,6 +35,12 @@ from thidua.client.outbox_store import (
 )
 from thidua.client.outgoing import Outgoing
 from thidua.client.repeats import RETURN_REASON, event_to_send, latest_about_item
+from thidua.client.sandbox_events import (
+    drop_sandbox_events,
+    find_sandbox_events,
+    is_sandbox,
+    note_sandbox_event,
+)
 from thidua.clock import format_instant, parse_rfc3339
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
@@ -255,36 +261,34 @@ class Outbox:
         [item] = self.queue_all([event], time, again=False)
         return item
 
-    def queue_all(self, events: Sequence[Outgoing], time: datetime, *, again: bool) -> list[Item]:
-        """Store all of *events* or, if one raises an error, none. With *again*, a dropped one is queued again."""
+    def queue_all(
+        self, events: Sequence[Outgoing], time: datetime, *, again: bool, origin: str = ""
+    ) -> list[Item]:
+        """
+        Store all of *events* for the log *origin* or, if one raises an error, none.
+
+        With *again*, a dropped one is queued again.
+        """
         # Checked first, so that an invalid event does not create the outbox.
-        checked = [(event, _service_for(event), encode_data(event)) for event in events]
-        items = []
+        checked = list(map(_checked, events))
         with self._store.changing() as connection:
             # Under the write lock, so that a cancelled call cannot queue its event behind a later call's.
             stop_if_cancelled()
-            runs = _find_repeated_runs(connection, events) if len(events) > 1 else {}
-            for index, (event, service, text) in enumerate(checked):
-                item = runs.get(index) or _find_repeat(connection, event, text)
-                if item is None:
-                    sent, signed_at = event_to_send(connection, event, text, time)
-                    item = _insert_item(connection, sent, service, text, signed_at)
-                elif again and item.state is State.DROPPED:
-                    item = _reopen_item(connection, item)
-                else:
-                    item = replace(item, is_repeat=True)
-                items.append(item)
-        return items
+            return _queue_items(connection, checked, time, again=again, origin=origin)
 
-    def check_queueable(self, event: Outgoing) -> Item | None:
-        """Raise what :meth:`queue` would, without storing anything. Return the item that *event* repeats, if any."""
-        with self._store.reading() as connection:
-            return _find_repeat(connection, event, encode_data(event))
+    def preview(self, events: Sequence[Outgoing], time: datetime, *, origin: str) -> list[Item]:
+        """Return or raise what :meth:`queue_all` would, and store nothing."""
+        checked = list(map(_checked, events))
+        with self._store.trying() as connection:
+            return _queue_items(connection, checked, time, again=True, origin=origin)
 
-    def event_to_send(self, event: Outgoing, now: datetime) -> tuple[Outgoing, datetime]:
-        """Return *event* as :meth:`queue_all` would store it, and its time."""
+    def leave_sandbox(self, origin: str) -> None:
+        """Drop the events that were queued for a sandbox, if *origin* is a real log."""
         with self._store.reading() as connection:
-            return event_to_send(connection, event, encode_data(event), now)
+            if is_sandbox(origin) or not find_sandbox_events(connection):
+                return
+        with self._store.changing() as connection:
+            drop_sandbox_events(connection)
 
     def stored_answer(self, number: int) -> dict[str, Any] | None:
         """Return an event's last answer, including a receipt that :meth:`reopen` has kept but its item hides."""
@@ -541,6 +545,44 @@ class Outbox:
             ]
 
 
+class _Checked(NamedTuple):
+    event: Outgoing
+    service: str
+    text: str
+
+
+def _checked(event: Outgoing) -> _Checked:
+    return _Checked(event, _service_for(event), encode_data(event))
+
+
+def _queue_items(
+    connection: sqlite3.Connection,
+    checked: Sequence[_Checked],
+    time: datetime,
+    *,
+    again: bool,
+    origin: str,
+) -> list[Item]:
+    if origin and not is_sandbox(origin):
+        drop_sandbox_events(connection)
+    events = [one.event for one in checked]
+    runs = _find_repeated_runs(connection, events) if len(events) > 1 else {}
+    items = []
+    for index, (event, service, text) in enumerate(checked):
+        item = runs.get(index) or _find_repeat(connection, event, text)
+        if item is None:
+            sent, signed_at = event_to_send(connection, event, text, time)
+            item = _insert_item(connection, sent, service, text, signed_at)
+            if is_sandbox(origin):
+                note_sandbox_event(connection, item.n)
+        elif again and item.state is State.DROPPED:
+            item = _reopen_item(connection, item)
+        else:
+            item = replace(item, is_repeat=True)
+        items.append(item)
+    return items
+
+
 def _service_for(event: Outgoing) -> str:
     service = service_of(event.type)
     if service is None:
@@ -765,6 +807,7 @@ def _sign_item(item: Item, publisher: Publisher) -> Version:
         onbehalfof=item.paper.get("onbehalfof"),
         document=item.paper.get("document"),
         stated=item.paper.get("stated"),
+        replaces=item.paper.get("replaces"),
     )
     event_hash = parse_jws(jws).hash
     return Version(item.n, publisher.kid, item.service, head.seq + 1, head.hash, event_hash, jws)

@@ -91,7 +91,7 @@ class Item:
     correction: str | None = None
     """The reason, if the event corrects an earlier one."""
     paper: dict[str, str] = field(default_factory=dict)
-    """The envelope attributes ``onbehalfof``, ``document`` and ``stated``, as far as the event has them."""
+    """The envelope attributes ``onbehalfof``, ``document``, ``stated`` and ``replaces``, as far as the event has them."""
     blocked_by: str | None = field(default=None, compare=False)
     """In the result of ``publish``: the ID of a rejected event behind which this one waits."""
     is_repeat: bool = field(default=False, compare=False)

@@ -48,6 +48,7 @@ CREATE TABLE IF NOT EXISTS checkpoints (origin TEXT PRIMARY KEY, note TEXT NOT N
 CREATE TABLE IF NOT EXISTS stalled_services (service TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS addresses (url TEXT, origin TEXT, PRIMARY KEY (url, origin));
 CREATE TABLE IF NOT EXISTS lost_events (n INTEGER PRIMARY KEY, was_recorded INTEGER NOT NULL);
+CREATE TABLE IF NOT EXISTS sandbox_events (n INTEGER PRIMARY KEY);
 CREATE INDEX IF NOT EXISTS events_by_type ON events (subject, type);
 """
 """The tables and indexes that an outbox of an earlier release may lack. That release ignores them."""
@@ -109,6 +110,17 @@ class OutboxStore:
                 if connection.in_transaction:
                     connection.execute("ROLLBACK")
                 raise
+
+    @contextmanager
+    def trying(self) -> Iterator[sqlite3.Connection]:
+        """Open a write transaction that is always rolled back, and that creates no file."""
+        with self._open_connection(new=False) as connection:
+            connection.execute("BEGIN IMMEDIATE")
+            try:
+                yield connection
+            finally:
+                if connection.in_transaction:
+                    connection.execute("ROLLBACK")
 
     @contextmanager
     def _open_connection(self, *, new: bool) -> Iterator[sqlite3.Connection]:

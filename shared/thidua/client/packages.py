@@ -135,6 +135,7 @@ def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datet
     ``EmptyPackageError``, ``FileExistsError`` or ``LockedError``.
     """
     with outbox.sending():
+        outbox.leave_sandbox(publisher.origin)
         signed = []
         for run in _signable_events_by_service(outbox):
             signed += outbox.sign(run, publisher)

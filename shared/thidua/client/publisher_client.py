@@ -30,6 +30,7 @@ from thidua.client.neutral_names import citations_in
 from thidua.client.outbox import Item, Outbox, State, Version
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.outgoing import EventId, Outgoing
+from thidua.client.sandbox_events import is_sandbox
 from thidua.contracts import SERVICES, EventData
 from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
@@ -136,7 +137,7 @@ def pauses(chance: Callable[[], float], longest: float = LONGEST_PAUSE) -> Itera
 def _is_same_log(before: Checkpoint, now: Checkpoint) -> bool:
     """Return whether two checkpoints (signed size and hash) of one origin belong to one log, as opposed to a log that was created anew."""
     log_keys = [[line.key_id for line in note.signatures[:1]] for note in (before, now)]
-    return log_keys[0] == log_keys[1] and not now.origin.startswith("sandbox/")
+    return log_keys[0] == log_keys[1] and not is_sandbox(now.origin)
 
 
 def _random_fraction() -> float:
@@ -220,6 +221,7 @@ class PublisherClient:
         onbehalfof: str | None = None,
         document: str | None = None,
         stated: date | str | None = None,
+        replaces: str | None = None,
     ) -> Item:
         """
         Queue an event and try once to send it. Return the item with its receipt, or still queued.
@@ -231,7 +233,7 @@ class PublisherClient:
         before anything is queued (unless ``check=False``), and ``IdUsedError`` for a known id with different
         content. To correct an earlier event, publish it again and give the reason as *correction*. To enter a
         paper document on behalf of another unit, which needs the authority's permission, pass *onbehalfof*,
-        *document* and *stated*, as for ``Publisher.sign``.
+        *document* and *stated*. These and *replaces* are as for ``Publisher.sign``.
         """
         item = self.queue(
             wire_type,
@@ -244,6 +246,7 @@ class PublisherClient:
             onbehalfof=onbehalfof,
             document=document,
             stated=stated,
+            replaces=replaces,
         )
         with suppress(
             RetryError
@@ -267,6 +270,7 @@ class PublisherClient:
         onbehalfof: str | None = None,
         document: str | None = None,
         stated: date | str | None = None,
+        replaces: str | None = None,
     ) -> Item:
         """Queue an event for the next flush. Raises the same errors as ``publish``."""
         event = Outgoing.of(
@@ -279,6 +283,7 @@ class PublisherClient:
             onbehalfof=onbehalfof,
             document=document,
             stated=stated,
+            replaces=replaces,
         )
         if check:
             event.check()
@@ -289,7 +294,7 @@ class PublisherClient:
         """Queue all of the validated *events*, or raise an error and queue none. With *again*, a dropped one is queued again."""
         if self.is_redirected:
             self._require_own_log()
-        items = self.outbox.queue_all(events, self.now(), again=again)
+        items = self.outbox.queue_all(events, self.now(), again=again, origin=self.publisher.origin)
         return [replace(self.confirmed(item), is_repeat=item.is_repeat) for item in items]
 
     def _require_own_log(self) -> None:
@@ -435,6 +440,7 @@ class PublisherClient:
                 self.sleep(_LOCK_POLL_SECONDS)
             if self.find_successor is not None:
                 self.publisher = self.find_successor(self.publisher)
+            self.outbox.leave_sandbox(self.publisher.origin)
             yield
 
     def _find_lost_events(self, skipped: Collection[str], *, adopt: bool) -> dict[str, ThiduaError]:

@@ -80,7 +80,20 @@ class Dropped(_Result):
     state: Literal["dropped"] = field(default="dropped", repr=False)
 
 
-Result = Recorded | Refused | Waiting | Rejected | Dropped
+@dataclass(frozen=True, slots=True)
+class Undone(_Result):
+    """
+    A call without an ID repeated an event that somebody has since withdrawn, replaced or reopened. Nothing was sent.
+
+    ``undone_by`` is the position of the entry that did so.
+    """
+
+    undone_by: int
+    reason: str
+    state: Literal["undone"] = field(default="undone", repr=False)
+
+
+Result = Recorded | Refused | Waiting | Rejected | Dropped | Undone
 
 
 def result_of(item: Item, blocker: Item | None, hold: Hold | None) -> Result:
@@ -129,6 +142,16 @@ def earlier_refusal_reason(receipt: dict[str, Any]) -> str:
         f"Lý do khi đó: {receipt.get('detail_vi')} {receipt.get('fix_vi')}",
         "This is the earlier refusal; for a new decision, send the event under a new ID. "
         f"The reason then was: {receipt.get('detail_en')} {receipt.get('fix_en')}",
+    )
+
+
+def undone_reason(position: int) -> str:
+    """Return the message for a repeat of an event that the entry at *position* has taken out of force."""
+    return both(
+        f"Sự kiện này đã được ghi, nhưng mục số {position} của sổ đã rút, thay hoặc mở lại nó, nên lần này không gửi gì. "
+        "Hãy xem mục đó; nếu vẫn muốn gửi, hãy đặt mã (id) mới cho sự kiện, hoặc thêm again=True.",
+        f"This event was recorded, but entry {position} has since withdrawn, replaced or reopened it, so nothing was sent. "
+        "Read that entry; to send the event anew, give it a new ID, or pass again=True.",
     )
 
 

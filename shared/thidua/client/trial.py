@@ -1,30 +1,29 @@
 """Trials: the decision that an event would get, without a change to the outbox or the log."""
 
-from dataclasses import dataclass, replace
-from datetime import datetime
-from typing import Any, Final, Literal
+from dataclasses import replace
+from typing import Any, Final
 
 from thidua.client.door_client import DoorBusyError, DoorUnreachableError, Reply, refusal_error
 from thidua.client.holds import is_signer_fault, problem_reason
 from thidua.client.outbox_state import IN_LOG
+from thidua.client.rehearsal import (
+    SENT_BEFORE,
+    Trial,
+    find_undoing,
+    unchecked_by_any_trial,
+    undone_trial,
+)
 from thidua.client.results import earlier_refusal_reason
 from thidua.contracts import CONTRACTS
 from thidua.language import both
 from thidua.refusals import Code
 from thidua.signing import payload_of, sign
 from thidua.signing.trial import TRIAL_TYP
+lazy from thidua.client.outbox_state import Item
 lazy from thidua.client.outgoing import Outgoing
 lazy from thidua.client.publisher_client import PublisherClient
 
 _ATTEMPTS: Final = 3
-_LATER_CHANGES: Final = both(
-    "những thay đổi từ nay đến lúc gửi thật, như hết hạn nộp",
-    "what changes before the real send, such as a deadline that passes",
-)
-_WAITING_EVENTS: Final = both(
-    "ảnh hưởng của các sự kiện còn trong hộp gửi, vốn được gửi trước",
-    "the effect of the outbox's unsent events, which go first",
-)
 _RULES: Final = both(
     "khóa, quyền gửi và quy định của năm thi đua", "the key, your role and the year's rules"
 )
@@ -36,34 +35,16 @@ _OLD_SERVER: Final = both(
     "Máy chủ cũ hơn bản 0.9.0 nên chưa xét thử an toàn được; sự kiện chỉ được kiểm tra mẫu trên máy này.",
     "The server is older than 0.9.0 and has no safe trial, so the event was only validated locally.",
 )
-_SENT_BEFORE: Final = both(
-    "Sự kiện này đã được ghi từ trước; gửi thật sẽ nhận lại biên nhận cũ.",
-    "This event was recorded earlier; a real send returns its receipt.",
-)
-
-
-@dataclass(frozen=True, slots=True)
-class Trial:
-    """The answer to a trial. It is true in a condition only if the server would record the event."""
-
-    state: Literal["would-be-recorded", "would-be-refused", "valid-locally"]
-    not_checked: tuple[str, ...]
-    code: str | None = None
-    reason: str = ""
-
-    def __bool__(self) -> bool:
-        return self.state == "would-be-recorded"
 
 
 def try_event(client: PublisherClient, event: Outgoing) -> Trial:
     """Validate an event and ask the server about it. Raise what ``publish`` would, or ``RetryError`` in an outage."""
     event.check()
-    earlier = client.outbox.check_queueable(event)
-    not_checked = [_LATER_CHANGES]
-    if client.outbox.services:
-        not_checked.append(_WAITING_EVENTS)
+    [item] = client.outbox.preview([event], client.now(), origin=client.publisher.origin)
+    earlier = item if item.is_repeat else None
+    not_checked = unchecked_by_any_trial(client)
     try:
-        reply = rehearse(client, *client.outbox.event_to_send(event, client.now()))
+        reply = _send_trial(client, item)
     except (DoorBusyError, DoorUnreachableError) as error:
         hold = client.hold_for(error)
         if hold.signer_fault is None:
@@ -76,6 +57,8 @@ def try_event(client: PublisherClient, event: Outgoing) -> Trial:
     if earlier is not None and earlier.state in IN_LOG:
         receipt = client.fetch_receipt(str(earlier.event_hash))
         if receipt is not None:
+            if event.is_known_by_content and (undone_by := find_undoing(client, earlier)):
+                return undone_trial(undone_by)
             return _trial_of_repeat(receipt)
     if reply.is_retryable and reply.outcome != "refused" and not is_signer_fault(reply.document):
         raise refusal_error(client.door.url, reply)
@@ -93,11 +76,11 @@ def _trial_of(answer: dict[str, Any], not_checked: list[str]) -> Trial:
 def _trial_of_repeat(receipt: dict[str, Any]) -> Trial:
     trial = _trial_of(receipt, [])
     if trial:
-        return replace(trial, reason=_SENT_BEFORE)
+        return replace(trial, reason=SENT_BEFORE)
     return replace(trial, reason=earlier_refusal_reason(receipt))
 
 
-def rehearse(client: PublisherClient, event: Outgoing, time: datetime) -> Reply:
+def _send_trial(client: PublisherClient, event: Item) -> Reply:
     """Send the trial, and repeat it if another worker's event has moved the key's chain in the meantime."""
     service = CONTRACTS[event.type].service
     for _ in range(_ATTEMPTS):
@@ -108,7 +91,7 @@ def rehearse(client: PublisherClient, event: Outgoing, time: datetime) -> Reply:
             event.type,
             event.subject,
             event.data,
-            time=time,
+            time=client.now() if event.is_repeat else event.time,
             event_id=event.id,
             correction=event.correction,
             **event.paper,

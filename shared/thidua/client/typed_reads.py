@@ -45,14 +45,23 @@ class Route[DataT](NamedTuple):
 
     def parse(self, path: str, document: Mapping[str, Any]) -> DataT:
         try:
-            parsed: DataT = _adapter(self.kind).validate_python(self.extract(document))
+            parsed = _adapter(self.kind).validate_python(self.extract(document))
         except ValidationError as error:
             raise UnreadableAnswerError(path, error) from None
-        return parsed
+        result: DataT = _at_position(parsed, document["position"])
+        return result
 
-    def dump(self, data: DataT) -> object:
+    def dump(self, data: object) -> object:
         """Return the JSON from which :meth:`parse` gives *data*."""
         return _adapter(self.kind).dump_python(data, mode="json", warnings="error")
+
+
+def _at_position(parsed: Any, position: int) -> Any:
+    if isinstance(parsed, tuple):
+        rows = reads.Rows(parsed)
+        rows.position = position
+        return rows
+    return None if parsed is None else parsed.model_copy(update={"position": position})
 
 
 @cache
@@ -87,13 +96,13 @@ def _pledge(document: Mapping[str, Any]) -> object:
     return pledge and {"outdated": bool(_outdated_names(document, "pledge")), **pledge}
 
 
-REPORTS: Final = Route[tuple[reads.Report, ...]](
+REPORTS: Final = Route[reads.Rows[reads.Report]](
     _YEAR + "/units/{unit}/reports", tuple[reads.Report, ...]
 )
 RANKING: Final = Route[reads.Ranking | None](_YEAR + "/ranking", reads.Ranking | None)
-BALLOTS: Final = Route[tuple[reads.Ballot, ...]](
+BALLOTS: Final = Route[reads.Rows[reads.Ballot]](
     _YEAR + "/ballots", tuple[reads.Ballot, ...], _ballots
 )
 OFFICERS: Final = Route[reads.Officers](_YEAR + "/officers", reads.Officers)
 PLEDGE: Final = Route[reads.Pledge | None](_YEAR + "/pledge", reads.Pledge | None, _pledge)
-TASKS: Final = Route[tuple[reads.Task, ...]]("/v1/units/{unit}/tasks", tuple[reads.Task, ...])
+TASKS: Final = Route[reads.Rows[reads.Task]]("/v1/units/{unit}/tasks", tuple[reads.Task, ...])

@@ -18,7 +18,7 @@ from thidua.client.type_names import closest_type
 from thidua.contracts import CONTRACTS, Scope, service_of, wire_names
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Reason
-from thidua.contracts.envelope import SourceDocument, subject_fits
+from thidua.contracts.envelope import EventHash, SourceDocument, subject_fits
 from thidua.contracts.units import HonourRulesSetV2, HonoursDecidedV2
 from thidua.errors import RejectError
 from thidua.language import Message, both, concat, join
@@ -31,6 +31,7 @@ _ATTRIBUTES: Final[dict[str, TypeAdapter[Any]]] = {
     "onbehalfof": TypeAdapter(UnitCode | None),
     "document": TypeAdapter(SourceDocument | None),
     "stated": TypeAdapter(date | None),
+    "replaces": TypeAdapter(EventHash | None),
 }
 _EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data", *_ATTRIBUTES})
 _MAX_SHOWN_LENGTH: Final = 80

@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from enum import StrEnum
 from functools import cache, lru_cache
-from typing import Annotated, Any, ClassVar, Literal
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
 
 from pydantic import (
     AfterValidator,
@@ -17,6 +17,7 @@ from pydantic import (
     Field,
     GetCoreSchemaHandler,
     StringConstraints,
+    ValidationError,
     WithJsonSchema,
 )
 from pydantic_core import PydanticCustomError, core_schema
@@ -176,11 +177,32 @@ It is limited to 15 digits, which Excel stores exactly.
 """
 
 
+def _with_tuples(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {name: _with_tuples(item) for name, item in value.items()}
+    return tuple(map(_with_tuples, value)) if isinstance(value, list) else value
+
+
 class Value(BaseModel):
     """Base class for immutable parts of an event, with strict types and no unknown fields."""
 
     # A command uses only a few of about a hundred contracts, so each schema is built on first use.
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, defer_build=True)
+
+    if not TYPE_CHECKING:
+
+        def __init__(self, /, **fields: Any) -> None:
+            try:
+                super().__init__(**fields)
+            except ValidationError:
+                # Strict validation takes no list for a tuple. Converting first would slow every other call.
+                frozen = _with_tuples(fields)
+            else:
+                return
+            super().__init__(**frozen)
+
+        # Otherwise pydantic would call this for parsed JSON too.
+        __init__.__pydantic_base_init__ = True
 
     @classmethod
     def model_rebuild(

@@ -1,16 +1,18 @@
 """The upload of the files that an imported event cites, before that event is queued."""
 
-from collections.abc import Callable, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Collection, Iterator
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
 from thidua.client.client import Client
 from thidua.client.evidence import sha256_of
+from thidua.client.file_limits import FileLimits
+from thidua.client.holds import problem_reason
 from thidua.client.uploads import EvidenceClient
-from thidua.errors import RejectError
-from thidua.language import both, concat
+from thidua.errors import RejectError, RetryError
+from thidua.language import both, concat, join
 lazy from thidua.client.identity import Identity
 lazy from thidua.contracts import EventData
 
@@ -31,6 +33,30 @@ class CitedFileMissingError(RejectError):
             f"this evidence file is neither on the site nor in {folder}",
         )
         super().__init__(concat(f"{sha256}: ", fault))
+
+
+class CitedFilesRefusedError(RejectError):
+    """The site would refuse files that a workbook names."""
+
+    remedy = both(
+        "Chưa có gì được nộp. Hãy thay các tệp đó rồi chạy lại.",
+        "Nothing was sent. Replace those files, and run this again.",
+    )
+
+
+def check_named_files(settings: Identity, paths: Collection[Path]) -> None:
+    """Raise :class:`CitedFilesRefusedError` for the files that the site would refuse. Offline, the default limits apply."""
+    limits = FileLimits()
+    if paths and "url" in settings.values:
+        with suppress(RetryError), closing(settings.door()) as door:
+            limits = FileLimits.of_site(door)
+    faults = []
+    for path in paths:
+        with path.open("rb") as content:
+            if refusal := limits.refusal(path.name, path.stat().st_size, content):
+                faults.append(concat(f"{path.name}: ", problem_reason(refusal)))
+    if faults:
+        raise CitedFilesRefusedError(join("\n", faults))
 
 
 @dataclass(frozen=True, slots=True)

@@ -44,6 +44,7 @@ class SheetCode(StrEnum):
     FILE_MACROS = "FILE_MACROS"
     FILE_LINKS = "FILE_LINKS"
     FILE_NOT_FOUND = "FILE_NOT_FOUND"
+    FILE_EMPTY = "FILE_EMPTY"
     SHEET_TOO_LARGE = "SHEET_TOO_LARGE"
     TEMPLATE_UNKNOWN = "TEMPLATE_UNKNOWN"
     TEMPLATE_OTHER = "TEMPLATE_OTHER"
@@ -159,6 +160,12 @@ _MESSAGES: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
         "Đặt tệp này cạnh tệp Excel và ghi đúng tên, hoặc điền biểu mẫu trên bàn làm việc và chọn tệp ở đó.",
         "The evidence file was not found",
         "Put it beside the workbook under this name, or use the form on the desk and choose it there.",
+    ),
+    SheetCode.FILE_EMPTY: (
+        "Tệp minh chứng không có nội dung",
+        "Lưu hoặc chép lại tệp này, rồi đặt cạnh tệp Excel.",
+        "The evidence file is empty",
+        "Save or copy it again, and put it beside the workbook.",
     ),
     SheetCode.SHEET_TOO_LARGE: (
         "Trang tính quá lớn",

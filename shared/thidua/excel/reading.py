@@ -174,6 +174,8 @@ class SheetReading:
         found = self.files(name)
         if found is None:
             raise CellFaultError(SheetCode.FILE_NOT_FOUND, "", name)
+        if found.sha256 and not found.bytes:
+            raise CellFaultError(SheetCode.FILE_EMPTY, "", name)
         return found
 
     def _group_records(self, lines: list[_ParsedRow]) -> list[list[Row]]:

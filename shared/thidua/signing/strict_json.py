@@ -29,16 +29,19 @@ _BACKSLASH: Final = ord("\\")
 _UNSAFE_ESCAPE: Final = re.compile(rb"\\u(?:[dD][89a-fA-F]|0000)")
 
 
-def parse_payload(raw: bytes) -> dict[str, Any]:
+def parse_payload(raw: bytes, most_bytes: int = MAX_BYTES) -> dict[str, Any]:
     """
     Parse *raw* as a strict JSON object.
 
     It must be a single object in UTF-8, with unique keys at every level, only integers within ±(2^53 - 1),
     and at most 64 levels of nesting. Anything else raises MalformedError, and no other exception.
     """
-    if len(raw) > MAX_BYTES:
+    if len(raw) > most_bytes:
         raise MalformedError(
-            Code.TOO_LARGE, "", given=Shape.BYTES(len(raw)), expected=Shape.AT_MOST_BYTES(MAX_BYTES)
+            Code.TOO_LARGE,
+            "",
+            given=Shape.BYTES(len(raw)),
+            expected=Shape.AT_MOST_BYTES(most_bytes),
         )
     document = _parse_canonical(raw)
     if document is not None:

@@ -26,8 +26,8 @@ class FakeClient(Client):
     """
     The real client with a throwaway key, a temporary outbox and a site in memory. It reads no settings.
 
-    Events are validated as usual, but a year's rules are not applied: every valid event is recorded. A file's type
-    is checked as a door does by default. For an async program, pass it to ``thidua.AsyncClient``.
+    Events are validated as usual, but a year's rules are not applied: only a derived event and another unit's event
+    are refused. A file is checked as a door does by default. For an async program, pass it to ``thidua.AsyncClient``.
     """
 
     def __init__(self, unit: str = "LCA") -> None:
@@ -102,9 +102,7 @@ class FakeClient(Client):
         """Set what ``read_tasks`` returns for a *unit*, by default this client's."""
         self._answer_typed(routes.TASKS, tasks, unit=unit or self.unit)
 
-    def _answer_typed[ValueT](
-        self, route: routes.Route[ValueT], data: ValueT, **parts: str
-    ) -> None:
+    def _answer_typed(self, route: routes.Route[Any], data: object, **parts: str) -> None:
         self.answer(route.path(**parts), route.dump(data))
 
     def restore(self, position: int, *, declared: bool = True) -> None:

@@ -1,4 +1,4 @@
-"""An in-memory stand-in for a site, which speaks its HTTP API and applies none of a year's rules."""
+"""An in-memory stand-in for a site, which speaks its HTTP API and applies only the rules that need no state."""
 
 import io
 import json
@@ -10,20 +10,17 @@ from typing import Any, Final
 
 import httpx
 
+from thidua.client.access import ACCESS_HEADER, SESSION_TYPE
 from thidua.client.evidence import UploadStatement, heard
 from thidua.client.feed import FeedEvent, FeedFilter
+from thidua.client.file_limits import FileLimits
 from thidua.client.uploads import UPLOADS
 from thidua.contracts import service_of
-from thidua.file_types import (
-    DEFAULT_TYPES,
-    detect_office_file_type,
-    detect_type,
-    extension_matches,
-)
 from thidua.refusals import Code, problem
 from thidua.signing import ParsedJws, parse_jws
 from thidua.signing.trial import TRIAL_TYP
 from thidua.testing.feed_events import as_delivered
+from thidua.testing.impossible_events import refusal_of_every_log
 
 ORIGIN: Final = "thidua.invalid/p0"
 
@@ -44,7 +41,7 @@ class FakeSite(httpx.BaseTransport):
         self._cursor = "0"
         self._lost_cursors: set[str] = set()
         self._history = ""
-        self._store = _FakeStore()
+        self._store = FakeStore()
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         if self.is_down:
@@ -89,6 +86,8 @@ class FakeSite(httpx.BaseTransport):
                 return {"results": [self._append(token) for token in json.loads(request.content)]}
             case ["events"]:
                 return self._append(request.content)
+            case ["rehearsals"]:
+                return self._rehearse(request)
             case ["keys", *_, "head"]:
                 return {"heads": {service: head for _, service, head in self._heads}}
             case ["status"] if path not in self.answers:
@@ -107,9 +106,26 @@ class FakeSite(httpx.BaseTransport):
                 }
 
     def _decide(self, event: ParsedJws) -> dict[str, Any]:
-        if self.refusals:
-            return {**self.refusals[0], "hash": event.hash, "outcome": "refused"}
+        refusal = (
+            self.refusals[0] if self.refusals else refusal_of_every_log(json.loads(event.payload))
+        )
+        if refusal:
+            return {**refusal, "hash": event.hash, "outcome": "refused"}
         return {"hash": event.hash, "outcome": "recorded"}
+
+    def _rehearse(self, request: httpx.Request) -> dict[str, Any]:
+        kid = parse_jws(request.headers[ACCESS_HEADER], SESSION_TYPE).kid
+        source = f"/units/{kid.partition('/')[0]}"
+        recorded = {event.id for event in self.recorded}
+        awaited = iter(self.refusals)
+        decisions = []
+        for event in json.loads(request.content)["events"]:
+            decision: dict[str, Any] = {"outcome": "repeat", "derived": [], "undone_by": None}
+            if event["id"] not in recorded:
+                refusal = next(awaited, None) or refusal_of_every_log({**event, "source": source})
+                decision |= {"outcome": "refused" if refusal else "recorded", "problem": refusal}
+            decisions.append(decision)
+        return {"data": {"decisions": decisions, "remarks": []}, "position": self._position}
 
     def _append(self, token: bytes | str) -> dict[str, Any]:
         event = parse_jws(token)
@@ -127,7 +143,7 @@ class FakeSite(httpx.BaseTransport):
         self._heads.append((self._position, service_of(payload["type"]), head))
         if self.refusals:
             self.refusals.popleft()
-        else:
+        elif receipt["outcome"] == "recorded":
             self._record(payload, receipt)
         return receipt
 
@@ -163,8 +179,8 @@ class FakeSite(httpx.BaseTransport):
         return {"events": events, "cursor": self._cursor, "more": False}
 
 
-class _FakeStore:
-    """An evidence store that takes a file of any size, and checks its type."""
+class FakeStore:
+    """An evidence store that checks a file's size and type, as a door does by default."""
 
     def __init__(self) -> None:
         self._received: defaultdict[str, bytearray] = defaultdict(bytearray)
@@ -179,9 +195,7 @@ class _FakeStore:
             content[int(request.headers["upload-offset"]) :] = request.read()
             return httpx.Response(HTTPStatus.NO_CONTENT)
         status: dict[str, object] = {"state": "recorded"}
-        kind = detect_type(io.BytesIO(content), detect_office_file_type)
-        if kind is None or kind not in DEFAULT_TYPES or not extension_matches(statement.name, kind):
-            facts = {"given": kind or "?", "expected": list(DEFAULT_TYPES)}
-            status = {"state": "refused", "problem": problem(Code.EVIDENCE_TYPE, facts)}
+        if refusal := FileLimits().refusal(statement.name, len(content), io.BytesIO(content)):
+            status = {"state": "refused", "problem": refusal}
         offset = {"upload-offset": str(len(content))}
         return httpx.Response(HTTPStatus.OK, headers=offset, json=status)

@@ -121,7 +121,8 @@ async def test_every_error_response_refers_to_one_schema(client: httpx.AsyncClie
     schemas = [
         response["content"]["application/problem+json"]["schema"]
         for path in document["paths"].values()
-        for status, response in path["get"]["responses"].items()
+        for operation in path.values()
+        for status, response in operation["responses"].items()
         if status in {"4XX", "503"}
     ]
     assert schemas == [{"$ref": "#/components/schemas/Problem"}] * len(schemas)
@@ -136,6 +137,7 @@ async def test_every_path_of_the_openapi_document_is_asked_for_here(
     assert set(document["paths"]) - set(resources(document).values()) == {
         "/v1/feed",
         "/v1/key-leak",
+        "/v1/rehearsals",
         "/v1/asyncapi.json",
         "/v1/units/{code}/tasks",
         "/v1/units/{code}/calendar.ics",

@@ -163,6 +163,12 @@ class OpenDesk(Served):
         if path == "/v1/drafts":
             await respond(send, HTTPStatus.OK, "application/json", b'{"drafts": []}')
             return
+        if path == "/v1/status":
+            status_document = {"origin": self.founding.origin, "position": len(self.door.raw)}
+            await respond(
+                send, HTTPStatus.OK, "application/json", json.dumps(status_document).encode()
+            )
+            return
         if not path.startswith(("/v1/events", "/v1/receipts/", "/v1/keys/")):
             await self._site(scope, receive, send)
             return

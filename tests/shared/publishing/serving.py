@@ -11,6 +11,12 @@ from tests.shared.publishing.pretend import ORIGIN, PretendDoor
 from tests.support.loopback import listening
 
 
+def _without_objection(events: list[dict[str, Any]]) -> dict[str, Any]:
+    """Return the rehearsal of a site that foresees no refusal, so that each one of the door comes as a surprise."""
+    decision = {"outcome": "recorded", "problem": None, "derived": [], "undone_by": None}
+    return {"decisions": [{"id": event["id"], **decision} for event in events], "remarks": []}
+
+
 @contextmanager
 def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
     """Serve *door* over HTTP and yield its URL. *receipts* maps event hashes to signed receipts."""
@@ -18,6 +24,8 @@ def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
     class Answering(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["content-length"])).decode()
+            if self.path == "/v1/rehearsals":
+                return self._respond(200, {"data": _without_objection(json.loads(body)["events"])})
             if "dry_run" in self.path:
                 reply = door.rehearse(body)
                 return self._respond(reply.status, reply.document)
@@ -36,7 +44,7 @@ def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
         def do_GET(self) -> None:
             url = urlsplit(self.path)
             query = parse_qs(url.query)
-            if url.path == "/archive/checkpoint":
+            if url.path in {"/archive/checkpoint", "/v1/evidence"}:
                 return self._respond(404, {})
             if url.path == "/v1/status":
                 return self._respond(200, {"origin": ORIGIN, "position": 1})

@@ -111,11 +111,11 @@ def test_a_refusal_is_exit_3_some_refused_exit_8_and_the_reason_is_printed(desk:
     told = desk.run("event", "send", desk.event())
     assert told.code == 3
     assert "DEADLINE_PASSED" in told.out
-    assert desk.run("event", "send", desk.events("e-1", "e-2")).code == 8
+    assert desk.run("event", "send", desk.events("e-1", "e-2"), "--keep-going").code == 8
 
 
 def test_while_the_door_is_away_events_are_kept_and_sent_by_a_later_flush(desk: Desk) -> None:
-    told = desk.send_in_outage(desk.events("a", "b"))
+    told = desk.send_in_outage(desk.events("a", "b"), "--keep-going")
     assert told.code == 7
     assert "outbox flush" in told.err
     listed = desk.run("outbox", "list")
@@ -128,7 +128,7 @@ def test_while_the_door_is_away_events_are_kept_and_sent_by_a_later_flush(desk: 
 
 def test_what_can_never_enter_is_dropped_with_its_id_typed_again(desk: Desk) -> None:
     desk.door.never = {"a"}
-    assert desk.run("event", "send", desk.events("a", "b")).code == 8
+    assert desk.run("event", "send", desk.events("a", "b"), "--keep-going").code == 8
     assert desk.run("outbox", "drop", "1").code == 2
     assert desk.run("outbox", "drop", "9", "--confirm", "a").code == 5
     assert desk.run("outbox", "drop", "1", "--confirm", "a").code == 0
@@ -451,7 +451,7 @@ def test_a_receipt_is_shown_and_an_unknown_one_is_not_found(desk: Desk) -> None:
 @pytest.mark.everyday("thidua package")
 def test_a_package_is_made_looked_at_and_imported(desk: Desk) -> None:
     desk.door.wrong = {"b"}
-    desk.send_in_outage(desk.events("a", "b"))
+    desk.send_in_outage(desk.events("a", "b"), "--keep-going")
     assert desk.run("package", "make", "p.zip").code == 0
     assert desk.run("package", "make", "p.zip").code == 2
     assert desk.run("package", "import", "no.zip").code == 5
@@ -482,7 +482,7 @@ def test_every_command_and_option_is_told_in_its_help(desk: Desk) -> None:
 
 
 COMMANDS = {
-    "event send": "--dry-run --json --key-file --kid --origin --outbox --source --url --wait",
+    "event send": "--dry-run --json --keep-going --key-file --kid --origin --outbox --source --url --wait",
     "event sign": "--key-file --kid --origin --prev --seq --source",
     "event validate": "--json",
     "key join": "--ca-file --json --name --patience",

@@ -72,7 +72,7 @@ def models_in(annotation):
 
 
 def test_a_repeat_with_figures_that_were_not_sent_advises_a_correction():
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     event = report()
     first = client.publish(event, SUBJECT, event_id=1)
     assert client.publish(event, SUBJECT, event_id=1) == first
@@ -84,7 +84,7 @@ def test_a_repeat_with_figures_that_were_not_sent_advises_a_correction():
 
 
 def test_a_recorded_event_stays_recorded_when_it_is_repeated_in_an_outage():
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     first = client.publish(report(), SUBJECT, event_id=1)
     with client.outage():
         assert client.publish(report(), SUBJECT, event_id=1) == first
@@ -92,7 +92,7 @@ def test_a_recorded_event_stays_recorded_when_it_is_repeated_in_an_outage():
 
 
 def test_a_programs_own_values_are_converted():
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     text = unicodedata.normalize("NFD", "Báo cáo")
     figures = {"a": Decimal("85.5000"), "b": Decimal("1E+3")}
     event_id = uuid.UUID(int=1)
@@ -118,7 +118,7 @@ def test_a_programs_own_values_are_converted():
     ],
 )
 def test_a_trial_and_a_send_refuse_the_same_input_before_queueing(event, event_id, message):
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     client.publish(report(), SUBJECT, event_id="used")
     for call in (client.dry_run, client.publish):
         with client.outage(), pytest.raises(thidua.RejectError, match=message):
@@ -129,7 +129,7 @@ def test_a_trial_and_a_send_refuse_the_same_input_before_queueing(event, event_i
 def test_the_fake_client_ignores_the_real_settings(desk, monkeypatch):
     monkeypatch.setenv("THIDUA_OUTBOX", str(desk.folder / "real"))
     before = set(desk.folder.rglob("*"))
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     with client.outage():
         assert not any(client.publish(report(), SUBJECT, again=True) for _ in range(2))
     client.refuse_next("DEADLINE_PASSED")
@@ -179,12 +179,12 @@ def test_a_server_without_trials_gets_no_real_event(desk):
 
 def test_a_read_stays_on_the_site():
     with pytest.raises(thidua.RejectError, match="/v1/"):
-        thidua.testing.FakeClient().read("https://other.invalid/v1/cycles")
+        thidua.testing.FakeClient("SOA").read("https://other.invalid/v1/cycles")
 
 
 def test_the_released_client_still_takes_an_empty_id_for_none():
     event = report()
-    with thidua.testing.FakeClient()._open_sender(10) as sender:
+    with thidua.testing.FakeClient("SOA")._open_sender(10) as sender:
         items = [
             sender.publish(event.TYPE, SUBJECT, event, event_id="", again=True) for _ in range(2)
         ]
@@ -192,13 +192,13 @@ def test_the_released_client_still_takes_an_empty_id_for_none():
 
 
 def test_a_rules_refusal_names_its_field():
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     client.refuse_next("DATE_INVALID", path="/data/closes", given="", expected="2021")
     assert "Field: /data/closes." in client.publish(report(), SUBJECT).reason
 
 
 def test_a_repeated_refusal_is_called_the_earlier_one():
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     client.refuse_next("DEADLINE_PASSED")
     for call in (client.dry_run, client.publish):
         assert "earlier refusal" not in call(report(), SUBJECT, event_id=0).reason
@@ -215,7 +215,7 @@ def test_a_repeated_refusal_is_called_the_earlier_one():
 
 @pytest.mark.parametrize("prepared", ["/v1/cycles", "/v1/cycles/"])
 def test_a_read_ignores_a_trailing_slash(prepared):
-    client = thidua.testing.FakeClient()
+    client = thidua.testing.FakeClient("SOA")
     client.answer(prepared, [1])
     assert client.read("/v1/cycles/").data == [1]
     assert client.read("/v1/cycles/?year=2026").data == [1]
@@ -256,11 +256,30 @@ def test_an_event_that_waits_for_another_worker_names_no_lock_file(desk):
 @pytest.mark.usefixtures("desk")
 def test_a_traceback_shows_the_remedy(call, remedy):
     with pytest.raises(thidua.RejectError) as raised:
-        call(thidua.testing.FakeClient())
+        call(thidua.testing.FakeClient("SOA"))
     assert "".join(traceback.format_exception_only(raised.value)).count(remedy) == 1
 
 
 @pytest.mark.parametrize("method", ["publish", "dry_run"])
 def test_an_unknown_keyword_names_the_called_method_and_the_right_keyword(method):
     with pytest.raises(TypeError, match=rf"^{method}\(\).*'id'.*event_id"):
-        getattr(thidua.testing.FakeClient(), method)(report(), SUBJECT, id="a")
+        getattr(thidua.testing.FakeClient("SOA"), method)(report(), SUBJECT, id="a")
+
+
+def test_the_fake_client_refuses_what_every_log_refuses():
+    client = thidua.testing.FakeClient("SOB")
+    derived = thidua.events.ChairElected.model_validate_json(
+        json.dumps(example_events()[thidua.events.ChairElected.TYPE]["data"])
+    )
+    for event in (report(), derived):
+        assert client.dry_run(event, SUBJECT).code == "ROLE_REQUIRED"
+        assert not client.rehearse([(event, SUBJECT)])
+        assert client.publish(event, SUBJECT).code == "ROLE_REQUIRED"
+    assert client.recorded == []
+    paper = {"onbehalfof": "SOA", "document": "CV 1", "stated": "2026-03-01"}
+    assert client.publish(report(), SUBJECT, **paper)
+
+
+def test_a_model_takes_a_list_for_a_tuple():
+    cited = thidua.testing.FakeClient().upload(b"%PDF-1.7", SUBJECT, name="a.pdf")
+    assert report(evidence=[cited]) == report(evidence=(cited,))

@@ -1,4 +1,4 @@
-"""The forms of a file of events, which is queued whole or not at all."""
+"""The forms of a file of events, of which a faulty one leaves nothing in the outbox."""
 
 import json
 
@@ -68,10 +68,12 @@ def test_a_rejected_file_leaves_nothing_in_the_outbox(desk, last, words, options
     assert outbox_ids(desk) == ["old"]
 
 
-def test_a_rejected_file_does_not_revive_a_dropped_event(desk):
-    desk.send_in_outage(write(desk, event("dropped"), event("old")))
+@pytest.mark.parametrize("options", [(), ("--keep-going",)])
+def test_a_rejected_file_does_not_revive_a_dropped_event(desk, options):
+    desk.send_in_outage(write(desk, event("dropped"), event("old")), "--keep-going")
     desk.run("outbox", "drop", "1", "--confirm", "dropped")
-    assert desk.run("event", "send", write(desk, event("dropped"), event("old", "Khác"))).code == 3
+    file = write(desk, event("dropped"), event("old", "Khác"))
+    assert desk.run("event", "send", file, *options).code == 3
     assert desk.run("outbox", "list", "--json").document["unsent"] == 1
 
 

@@ -299,6 +299,17 @@ def test_an_event_whose_file_is_refused_is_not_queued(site, publisher):
     assert publisher.outbox.items == []
 
 
+@pytest.mark.parametrize("content", [b"", b"not a PDF"])
+def test_a_dry_run_finds_a_file_that_would_be_refused(site, content):
+    folder = site.desk.folder
+    (folder / "form.xlsx").write_bytes(citing_form(site))
+    assert site.desk.run("excel", "import", "form.xlsx", "--dry-run").code == 0
+    (folder / "cited.pdf").write_bytes(content)
+    told = site.desk.run("excel", "import", "form.xlsx", "--dry-run")
+    assert (told.code, site.files) == (3, set())
+    assert "cited.pdf" in told.out + told.err
+
+
 @pytest.mark.parametrize("kind", ["bao-cao", "tu-cham"])
 def test_checked_events_are_recorded_only_with_their_files(site, kind):
     folder, book = site.desk.folder, citing_form(site)

@@ -103,7 +103,7 @@ def test_a_flush_says_how_long_each_event_had_waited(desk):
 
 
 def test_a_wrong_clock_is_a_rejection_and_a_gateways_page_an_outage():
-    fake = thidua.testing.FakeClient()
+    fake = thidua.testing.FakeClient("SOA")
     headers = {"date": "Mon, 01 Jan 2001 00:00:00 GMT", "www-authenticate": "Thidua-Access"}
     denial = problem(thidua.Code.SIGN_IN_REQUIRED)
     fake._transport = httpx.MockTransport(

@@ -27,7 +27,7 @@ from services.portal.core.forms.form_parsing import FieldError, FormInput, parse
 from services.portal.core.forms.personal_data import PERSONAL_DATA_PATTERN
 from services.portal.core.rendering.errors import FormTooLargeError, require_found
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.core.request_size import announced_size
+from services.portal.core.request_size import read_body
 from thidua.clock import WallClock, format_instant
 from thidua.excel.cells import CellFaultError
 lazy from services.portal.core.history_cache import ReadModelProvider
@@ -143,13 +143,9 @@ class DeskPages:
 
 async def read_form(request: Request, most: int = MAX_BODY_BYTES) -> FormInput:
     """Decode the submitted form; raise :class:`FormTooLargeError` if it has too many bytes or fields."""
-    if announced_size(request) > most:
+    body = await read_body(request, most)
+    if body is None:
         raise FormTooLargeError(most, MAX_FIELDS)
-    body = bytearray()
-    async for chunk in request.stream():
-        body += chunk
-        if len(body) > most:
-            raise FormTooLargeError(most, MAX_FIELDS)
     typed: dict[str, tuple[str, ...]] = {}
     pairs = parse_qsl(body.decode("utf-8", "replace"), keep_blank_values=True)
     if len(pairs) > MAX_FIELDS:

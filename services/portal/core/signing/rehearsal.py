@@ -8,7 +8,7 @@ from typing import Any, Final
 from services.portal.core.ledger.dry_run import DryRunResult, run_event
 from thidua.clock import format_instant
 from thidua.contracts import Event, service_of
-from thidua.contracts.envelope import FormError, as_event, read_envelope
+from thidua.contracts.envelope import EnvelopeError, FormError, as_event, read_envelope
 from thidua.deciding import Refused
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -37,6 +37,11 @@ class Rehearsal:
 
     def run(self, envelope: Mapping[str, Any], event_hash: str) -> DryRunResult | Refused:
         """Decide the event with these attributes. If it would be refused, return the reason and keep the state."""
+        event = self.read(envelope, event_hash)
+        return event if isinstance(event, Refused) else self.run_event(event)
+
+    def read(self, envelope: Mapping[str, Any], event_hash: str) -> Event | Refused:
+        """Return the event with these attributes as its service would get it, or the fault in its form."""
         complete = {
             "specversion": "1.0",
             "source": self.source,
@@ -61,10 +66,17 @@ class Rehearsal:
                 kid=self.ledger.signing_kid,
                 rx=self.at,
             )
+        except EnvelopeError as error:
+            facts = {"path": error.path, "given": error.given, "expected": error.expected}
+            return Refused(Code.ENVELOPE_INVALID, facts)
         except FormError as error:
             return Refused(Code(error.code), error.facts)
         if event.since > self.ledger.folds[service_of(event.type) or ""].version():
             return Refused(Code.TYPE_UNKNOWN, {"path": "/type", "given": event.type})
+        return event
+
+    def run_event(self, event: Event) -> DryRunResult | Refused:
+        """Decide an event that :meth:`read` has returned."""
         result = run_event(self.ledger, event)
         if result.refused is not None:
             return result.refused

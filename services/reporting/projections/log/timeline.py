@@ -254,6 +254,29 @@ def find_events_by_id_prefix(
     return [RecordedId(*row) for row in read.connection.execute(query.order_by(columns.position))]
 
 
+def positions_of_ids(read: ReadSnapshot, source: str, ids: Collection[str]) -> dict[str, int]:
+    """Return the positions of a publisher's recorded events that have these IDs."""
+    columns = read.table(timeline).c
+    query = select(columns.id, columns.position).where(
+        columns.source == source, columns.outcome == "recorded", columns.id.in_(ids)
+    )
+    return {row.id: row.position for row in read.connection.execute(query)}
+
+
+def positions_after(
+    read: ReadSnapshot, subject: str, wire_types: Collection[str], position: int
+) -> list[int]:
+    """Return the positions of a subject's recorded events of these types that follow *position*, in log order."""
+    columns = read.table(timeline).c
+    query = select(columns.position).where(
+        columns.subject == subject,
+        columns.type.in_(wire_types),
+        columns.outcome == "recorded",
+        columns.position > position,
+    )
+    return list(read.connection.scalars(query.order_by(columns.position)))
+
+
 def log_position_at_time(read: ReadSnapshot, moment: datetime) -> int:
     """Return the position just before the first entry that arrived after *moment*."""
     table = read.table(timeline)
