@@ -22,6 +22,7 @@ from thidua.cli import app, join
 from thidua.client.identity import find_identity
 from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
+from thidua.client.receipt_files import KeptReceipts
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.signing import Algorithm, SigningKey
 from thidua_server.service.embedded_redis import free_port
@@ -105,6 +106,11 @@ def test_the_first_event_takes_two_commands_and_one_file(site, run):
     assert "summary" in run("event", "send", "event.json", code=3)
     Path("event.json").write_text(sample.replace('""', '"Báo cáo"'), encoding="utf-8")
     assert "--dry-run" in output
+    # A recovery needs the acceptance of the invitation, with its receipts.
+    kept = KeptReceipts()
+    for line in run("outbox", "receipts").split():
+        kept.add(line.encode())
+    assert any(b"invitation-accepted" in event.payload for event in kept.events.values())
     untried = files()
     assert "outbox.sqlite3" in untried
     start = len(site.traffic)

@@ -5,11 +5,16 @@ from typing import Final
 lazy from collections.abc import Collection, Sequence
 
 from thidua.clock import local_day, parse_rfc3339
+from thidua.contracts import event_of
 from thidua.errors import RejectError
-from thidua.language import both
+from thidua.language import both, concat
 lazy from thidua.client.outbox_state import Item
 
 LOST_IN_RESTORE: Final = "LOST_IN_RESTORE"
+_SETTLES: Final = both(
+    "Sự kiện này chốt số liệu mà sổ đang có: chỉ gửi lại khi mọi cơ quan đã xử lý xong phần bị mất của mình.",
+    "It settles the figures that the log has now: resend it only once every office has dealt with its own lost events.",
+)
 
 
 class NotLostError(RejectError):
@@ -43,7 +48,7 @@ def loss_reason(item: Item) -> str:
     arrival = (item.answer or {}).get("rx")
     day = local_day(parse_rfc3339(arrival) if arrival else item.time)
     name = shlex.quote(item.id)
-    return both(
+    reason = both(
         f"Sự kiện {item.id} vào sổ ngày {day:%d/%m/%Y}, nhưng đã mất khi khôi phục sổ. "
         f"Muốn gửi lại, tính là đến hôm nay, hãy chạy: thidua outbox flush --resend {name}. "
         f"Nếu cần giữ ngày cũ, hãy đề nghị cơ quan chủ trì ghi thay với ngày đó (stated: {day}), rồi dùng --give-up {name}.",
@@ -51,3 +56,5 @@ def loss_reason(item: Item) -> str:
         f"To send it again, as arriving today, run: thidua outbox flush --resend {name}. "
         f"If the day matters, ask the authority to record the act on your behalf with that day (stated: {day}), and then use --give-up {name}.",
     )
+    kind = event_of(item.type)
+    return concat(reason, " ", _SETTLES) if kind is not None and kind.SETTLES else reason

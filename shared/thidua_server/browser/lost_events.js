@@ -14,10 +14,12 @@ export function lossOf({ answer, event }) {
     code: "LOST_IN_RESTORE",
     title_vi: `Sổ đã nhận ngày ${day}, nhưng nay không còn`,
     fix_vi:
-      "Nếu gửi lại, việc này tính là đến hôm nay. Nếu cần giữ ngày cũ, hãy đề nghị cơ quan chủ trì ghi thay với ngày đó.",
+      "Nếu gửi lại, việc này tính là đến hôm nay. Nếu cần giữ ngày cũ, hãy đề nghị cơ quan chủ trì ghi thay với ngày đó. " +
+      "Việc kết thúc hoặc phê duyệt thì chỉ gửi lại khi số liệu đã đúng như trước.",
     title_en: `The log received this on ${day}, but no longer has it`,
     fix_en:
-      "If you resend it, it counts as arriving today. If the day matters, ask the authority to record it for you with that day.",
+      "If you resend it, it counts as arriving today. If the day matters, ask the authority to record it for you with that day. " +
+      "Resend a closing or an approval only once the figures are as before.",
   };
 }
 

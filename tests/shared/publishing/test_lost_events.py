@@ -192,3 +192,10 @@ def test_a_flush_with_a_revoked_key_says_what_to_do(desk, monkeypatch):
 
     assert told.code == 3
     assert "new invitation" in told.err
+
+
+def test_the_message_for_a_lost_closing_says_to_wait_for_the_other_offices(desk):
+    closing = desk.event(type="thidua.units.scoring-closed.v1", data={})
+    assert desk.run("event", "send", closing).code == 0
+    desk.door.forget(0)
+    assert "only once every office" in desk.run("outbox", "flush").err
