@@ -564,7 +564,7 @@ class PublisherClient:
 
     def _send_round(self, *, adopt: bool) -> _SendAttemptResult:
         progress = _SendAttemptResult(self.clock())
-        synced: set[str] = set()
+        synced: set[tuple[str, str]] = set()
         self._unconfirmed_chains.clear()
         for item in self.outbox.stuck:
             # Releases up to 0.7.0 took a gateway's JSON for the door's rejection.
@@ -575,9 +575,11 @@ class PublisherClient:
         while run := self.outbox.next_run(progress.held, self.batch, kid=self.publisher.kid):
             service = run[0].service
             try:
-                if service not in synced:
-                    self._sync_chain_with_log(progress, service, adopt=adopt)
-                    synced.add(service)
+                # An event of a former key must not be signed anew if a restore has lost it.
+                kids = (self.publisher.kid, *(item.signed.kid for item in run if item.signed))
+                if kid := next((kid for kid in kids if (kid, service) not in synced), None):
+                    self._sync_chain(progress, kid, service, adopt=adopt)
+                    synced.add((kid, service))
                     continue
                 run = [item for item in run if not self._store_receipt_if_logged(progress, item)]
                 if not run:
@@ -721,6 +723,14 @@ class PublisherClient:
             "already_recorded": True,
             "signed_receipt": receipt.get("signed_receipt"),
         }
+
+    def _sync_chain(
+        self, progress: _SendAttemptResult, kid: str, service: str, *, adopt: bool
+    ) -> None:
+        if kid == self.publisher.kid:
+            self._sync_chain_with_log(progress, service, adopt=adopt)
+        else:
+            self._compare_former_chain(kid, service)
 
     def _sync_chain_with_log(
         self, progress: _SendAttemptResult, service: str, *, adopt: bool

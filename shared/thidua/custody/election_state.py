@@ -97,7 +97,7 @@ class ElectionEvents:
     destroyed: dict[int, str] = field(default_factory=dict)
     """Each trustee's statement that it destroyed its key share, keyed by trustee number."""
     was_interrupted: bool = False
-    """Whether a restore came after the opening and before any decryption, so that another sum may have been decrypted."""
+    """Whether a restore came after the keys were fixed and before any decryption, so that another sum may have been decrypted."""
 
     @property
     def places(self) -> tuple[Place, ...]:
@@ -206,7 +206,7 @@ class SecretBallots:
         """Apply a recorded event, ignoring other subjects; raise BallotFaultError as :meth:`ElectionEvents.take` does."""
         if isinstance(event.data, LogRestored):
             for ballot in self._ballots.values():
-                ballot.was_interrupted |= ballot.opened is not None and not ballot.decryptions
+                ballot.was_interrupted |= ballot.fixed is not None and not ballot.decryptions
         if event.subject != self.subject:
             return
         data = event.data

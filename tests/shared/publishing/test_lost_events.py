@@ -109,6 +109,17 @@ def test_the_events_of_a_former_key_are_compared_too(tmp_path, door):
     assert resent.signed.kid == "SOA/2"
 
 
+def test_publishing_a_former_keys_lost_event_again_does_not_resend_it(tmp_path, door):
+    lose(tmp_path, door, "a")
+    successor = client(tmp_path, door, kid="SOA/2")
+
+    successor.confirmed(successor.outbox.item(queue(successor, "units", "a")))
+    successor.send_once("units")
+
+    assert door.recorded("units") == []
+    assert [item.id for item in successor.outbox.lost] == ["a"]
+
+
 def test_an_event_that_a_later_recovery_put_back_is_no_longer_lost(tmp_path, door):
     sender = lose(tmp_path, door, "a")
     [lost] = sender.flush().lost

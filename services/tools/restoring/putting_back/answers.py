@@ -45,7 +45,15 @@ class Answers:
         self._log = log
         self._authentic = log.rejudging.authentic
         self._answered = answered
-        self._backup_time = from_ms(max(log.kept.clock.values()))
+        backup_time = from_ms(max(log.kept.clock.values()))
+        # A key that ended later may have signed lost events before that.
+        self._ended = {
+            key.kid
+            for key in self._office_keys()
+            if key.status != "active" or key.has_expired(backup_time)
+        }
+        queued = {one for receipt in files.arrivals for one in receipt.claims.hashes}
+        self._unconfirmed = queued - {receipt.receipt.hash for receipt in files.receipts}
         self._heard: set[str] = set()
         self._events: defaultdict[str, list[Arrival]] = defaultdict(list)
         for jws in files.events.values():
@@ -84,15 +92,30 @@ class Answers:
         }
         return {authority, *units}
 
-    def _signing_keys(self) -> dict[str, list[Key]]:
-        """Return each office's keys that can sign, and its open invitations, which may have become such keys."""
-        keys = defaultdict(list)
+    def find_unconfirmed(self) -> list[Arrival]:
+        """Return the events that the door had queued, and of whose decision no file has a receipt."""
+        events = {one.jws.hash: one for own in self._events.values() for one in own}
+        return list(filter(self._is_unconfirmed, events.values()))
+
+    def _is_unconfirmed(self, event: Arrival) -> bool:
+        if event.jws.hash not in self._unconfirmed:
+            return False
+        return event.envelope.seq > self._authentic.head(event.service, event.jws.kid).seq
+
+    def _office_keys(self) -> Iterator[Key]:
+        """Yield the offices' signing keys, and their invitations, which may have become such keys."""
         for registry in self._authentic.registries().values():
             invited = (one.key for one in registry.invitations.values() if one.use == "sign")
             for key in (*registry.keys.values(), *invited):
-                is_usable = key.status == "active" and not key.has_expired(self._backup_time)
-                if is_usable and key.use != "prepare" and not key.owner.startswith("/services/"):
-                    keys[key.owner.rpartition("/")[2]].append(key)
+                if key.use != "prepare" and not key.owner.startswith("/services/"):
+                    yield key
+
+    def _signing_keys(self) -> dict[str, list[Key]]:
+        """Return each office's keys that could sign at any time since the backup."""
+        keys = defaultdict(list)
+        for key in self._office_keys():
+            if key.kid not in self._ended:
+                keys[key.owner.rpartition("/")[2]].append(key)
         # The root key lies in a safe, unless the authority has no other.
         first_root = self._log.first_root_kid
         return {
@@ -106,6 +129,8 @@ class Answers:
         events = [
             one for one in self._events[kid] if is_signed_by_its_key(one.jws, self._authentic)
         ]
+        if any(map(self._is_unconfirmed, events)):
+            return False
         hashes = {one.jws.hash for one in events} | {one.envelope.prev for one in events}
         heads = (self._authentic.head(service, kid) for service in SERVICES)
         # A file that lacks a key's last kept event is older than the backup, or from another device.

@@ -13,6 +13,7 @@ from thidua.contracts.envelope import Envelope, FormError
 from thidua.deciding.batch import InboxItem, ReadItem, read_item
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
+from thidua.language import both
 from thidua.signing import ParsedJws, VerifyingKey
 from thidua.signing.base64url import encode_base64url
 lazy from services.caretaker.backups.redis_state import PendingEvent
@@ -20,6 +21,19 @@ lazy from services.caretaker.backups.verified_log import LogToRestore
 lazy from thidua.audit.authentic import Authenticity
 lazy from thidua.client.receipt_files import KeptReceipts
 lazy from thidua.client.receipts import SignedReceipt
+
+
+class StopTooEarlyError(RejectError):
+    """The restored log already has the entry at which the operator wants to stop."""
+
+    def __init__(self, stop_at: int, kept: int) -> None:
+        vi = f"--stop-at {stop_at}: sổ vừa khôi phục đã có các mục đến {kept}"
+        en = f"--stop-at {stop_at}: the restored log already has the entries up to {kept}"
+        super().__init__(both(vi, en))
+        self.remedy = both(
+            f"Chưa đưa lại mục nào. Hãy khôi phục một bản sao lưu cũ hơn vào máy trống, hoặc giữ các mục đó và nêu --stop-at {kept + 1}.",
+            f"Nothing was put back. Recover an older backup on an empty machine, or keep those entries and give --stop-at {kept + 1}.",
+        )
 
 
 class Arrival(NamedTuple):
@@ -104,6 +118,8 @@ def read_lost_history(
     stop_at: int | None,
 ) -> LostHistory:
     """Order the events that follow *log*. Those from the position *stop_at* on are set aside."""
+    if stop_at is not None and stop_at <= log.kept.position:
+        raise StopTooEarlyError(stop_at, log.kept.position)
     history = LostHistory(stop=stop_at)
     proven = _read_proven(log, files, history.ignored)
     hashes = defaultdict(set)
@@ -119,8 +135,9 @@ def read_lost_history(
     for arrival in first.values():
         is_beyond = history.stop is not None and (arrival.position or 0) >= history.stop
         (history.beyond if is_beyond else history.arrivals).append(arrival)
+    stopped = {arrival.jws.hash for arrival in history.beyond}
     for events in pending.values():
-        _insert_pending(history.arrivals, events)
+        _insert_pending(history.arrivals, events, stopped)
     return history
 
 
@@ -145,13 +162,17 @@ def _read_proven(log: LogToRestore, files: KeptReceipts, ignored: Counter[str]) 
     return proven
 
 
-def _insert_pending(arrivals: list[Arrival], inbox: Sequence[PendingEvent]) -> None:
+def _insert_pending(
+    arrivals: list[Arrival], inbox: Sequence[PendingEvent], stopped: set[str]
+) -> None:
     """Add one service's pending events. They were decided before everything else that it lost."""
     index = 0
     for event in inbox:
         arrival = Arrival.of(event.jws, event.rx_ms)
         if arrival is None:
             continue
+        if arrival.jws.hash in stopped:
+            return
         hashes = [one.jws.hash for one in arrivals]
         if arrival.jws.hash in hashes:
             index = max(index, hashes.index(arrival.jws.hash) + 1)

@@ -12,7 +12,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
-from thidua.contracts.secret_ballots import ElectionOpened, PartiallyDecrypted
+from thidua.contracts.secret_ballots import ElectionFixed, PartiallyDecrypted
 from thidua.deciding.log_index import recorded_event
 from thidua.language import both, concat
 from thidua.log import read_entry
@@ -45,11 +45,19 @@ _OBSTACLES: Final = {
         "việc này chốt số liệu, mà còn cơ quan chưa trả lời",
         "it settles figures, and an office has not answered",
     ),
+    Obstacle.INCOMPLETE: both(
+        "việc này chốt số liệu, mà có sự kiện trước đó của năm này không được đưa lại",
+        "it settles figures, and an earlier event of that year stays out",
+    ),
     Obstacle.OUTCOME: both(
         "nay sẽ được xét khác với biên nhận",
         "it would now be decided otherwise than its receipt states",
     ),
 }
+_UNCONFIRMED: Final = both(
+    "máy chủ đã nhận, nhưng không tệp nào có biên nhận kết quả",
+    "the server had queued it, but no file has a receipt of its decision",
+)
 _IGNORED: Final = {
     "untrusted": both(
         "biên nhận của sổ khác, hoặc ký bằng khóa không được tin",
@@ -61,7 +69,7 @@ _IGNORED: Final = {
     ),
     "bare": both("biên nhận không kèm sự kiện", "receipts without their events"),
 }
-_SECRET_BALLOT_TYPES: Final = wire_names(ElectionOpened, PartiallyDecrypted, b.BallotVoided)
+_SECRET_BALLOT_TYPES: Final = wire_names(ElectionFixed, PartiallyDecrypted, b.BallotVoided)
 _IN_DOUBT: Final = both(
     "CÓ THỂ KHÁC TRƯỚC, vì cụm này còn thiếu sự kiện hoặc câu trả lời",
     "MAY DIFFER FROM BEFORE, because events or answers of this cluster are missing",
@@ -77,6 +85,11 @@ def describe_ending(ending: Ending) -> Iterator[str]:
         f"The log has its entries up to {result.kept}. Events that go back with their first times: {result.count}.",
     )
     yield from _describe_files(ending)
+    if not ending.is_recorded:
+        yield both(
+            "VIỆC KHÔI PHỤC CHƯA ĐƯỢC GHI NHẬN, vì không dùng khóa gốc. Cơ quan chủ trì phải ghi nhận trên Bàn làm việc, trước khi người giữ khóa giải mã bất kỳ cuộc bỏ phiếu kín nào.",
+            "THE RESTORE IS NOT RECORDED, because the root key is not used. The authority must record it at its desk, before any trustee decrypts a secret ballot.",
+        )
     silent = ending.answers.find_silent()
     yield from _section(
         both(
@@ -148,6 +161,11 @@ def _describe_files(ending: Ending) -> Iterator[str]:
         )
     for fault, count in history.ignored.items():
         yield concat("  ! ", both("Bỏ qua", "Ignored"), ": ", _IGNORED[fault], f": {count}")
+    if history.stop is not None and not history.is_forked:
+        yield "  ! " + both(
+            f"Dừng trước vị trí {history.stop}, theo --stop-at.",
+            f"The putting back stops before position {history.stop}, as --stop-at says.",
+        )
     if history.is_forked:
         yield "  ! " + both(
             f"Có hai biên nhận khác nhau cho vị trí {history.stop}, nên dừng trước vị trí đó.",
@@ -185,17 +203,17 @@ def _describe_result(event: Event) -> str | None:
 
 
 def _find_interrupted_ballots(ending: Ending) -> Iterator[str]:
-    opened: dict[tuple[str, str], None] = {}
+    prepared: dict[tuple[str, str], None] = {}
     for position, raw in ending.log.entries(0):
         entry = read_entry(position, raw)
         if entry.is_recorded and type_of(payload_of(entry.jws or b"")) in _SECRET_BALLOT_TYPES:
             event = recorded_event(entry)
             ballot = event.subject, vars(event.data)["ballot"]
-            if isinstance(event.data, ElectionOpened):
-                opened[ballot] = None
+            if isinstance(event.data, ElectionFixed):
+                prepared[ballot] = None
             else:
-                opened.pop(ballot, None)
-    return (f"{subject}: {ballot}" for subject, ballot in opened)
+                prepared.pop(ballot, None)
+    return (f"{subject}: {ballot}" for subject, ballot in prepared)
 
 
 def _describe_left_out(ending: Ending, names: Mapping[str, str]) -> Iterator[str]:
@@ -206,3 +224,7 @@ def _describe_left_out(ending: Ending, names: Mapping[str, str]) -> Iterator[str
             what = describe_event(names, envelope.source, envelope.type, arrival.rx_ms)
             place = f" ({printable(envelope.subject)}, #{arrival.position or '?'}): "
             yield concat(what, place, _OBSTACLES[obstacle])
+    for arrival in ending.answers.find_unconfirmed():
+        envelope = arrival.envelope
+        what = describe_event(names, envelope.source, envelope.type, to_ms(envelope.time))
+        yield concat(what, f" ({printable(envelope.subject)}): ", _UNCONFIRMED)

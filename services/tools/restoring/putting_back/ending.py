@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, field
 from pathlib import Path
-lazy from collections.abc import Collection, Mapping, Sequence
+lazy from collections.abc import Callable, Collection, Mapping, Sequence
 
 from services.tools.restoring.putting_back.answers import Answers
 from services.tools.restoring.putting_back.arrivals import read_lost_history
@@ -38,6 +38,7 @@ class Ending:
     result: PutBack
     removals: Removals
     pending: Mapping[str, Sequence[PendingEvent]]
+    is_recorded: bool
 
 
 def plan_ending(
@@ -45,7 +46,7 @@ def plan_ending(
     collected: Collected,
     pending: Mapping[str, Sequence[PendingEvent]],
     keys: Path,
-    root: SigningKey | None,
+    find_root: Callable[[], SigningKey | None],
     reason: str,
     now_ms: int,
 ) -> Ending:
@@ -55,8 +56,10 @@ def plan_ending(
     history = read_lost_history(log, collected.files, pending, collected.stop_at)
     result = put_back(log, history, answers, signers, now_ms)
     answers.check_codes()
+    # An entry that went back may have replaced the root key.
+    root = find_root()
     undecided = pending if signers is None else {}
     has_pending = bool(undecided.get("units"))
     log.add_restore_event(reason, root, now_ms, has_pending=has_pending, kept=result.kept)
     removals = repeat_removals(log, result, signers, root, now_ms)
-    return Ending(log, collected, history, answers, result, removals, undecided)
+    return Ending(log, collected, history, answers, result, removals, undecided, root is not None)

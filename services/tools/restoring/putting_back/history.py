@@ -28,6 +28,7 @@ class Obstacle(Enum):
     ORDER = auto()
     CITATION = auto()
     UNANSWERED = auto()
+    INCOMPLETE = auto()
     OUTCOME = auto()
 
 
@@ -115,8 +116,15 @@ class _Replay:
         cited = cited_position(event)
         if cited is not None and self.result.locate(cited) != cited:
             return Obstacle.CITATION
-        if event.data.SETTLES and self.answers.find_silent(event.subject):
+        return self._find_gap(event.subject) if event.data.SETTLES else None
+
+    def _find_gap(self, subject: str) -> Obstacle | None:
+        """Return why the year *subject* may lack an event that a closing or an approval rested on."""
+        if self.answers.find_silent(subject):
             return Obstacle.UNANSWERED
+        missing = (one for one, _ in self.result.left_out if one.was_recorded)
+        if any(one.envelope.subject == subject for one in missing):
+            return Obstacle.INCOMPLETE
         return None
 
     def _decide(self, arrival: Arrival) -> Obstacle | None:

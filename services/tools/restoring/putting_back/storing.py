@@ -52,8 +52,8 @@ def write_ending(ending: Ending, snapshot: RedisSnapshot, redis_url: str, now_ms
             if commit_point is None:
                 await restore(redis, log, RedisContents(1, kept), now_ms)
             else:
-                await _empty_inboxes(redis)
                 commit_entries(commit_point, log, kept)
+                await _empty_inboxes(redis)
                 await fill_redis(redis, commit_point, log.kept.position)
         await restore_pending_events(redis, snapshot.model_copy(update={"waiting": ending.pending}))
 

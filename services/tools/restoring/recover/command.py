@@ -30,7 +30,7 @@ from services.tools.options import DEFAULT_DATA, Data, PolicyFile
 from services.tools.restoring.options import AcceptFormerKey, Reason
 from services.tools.restoring.putting_back.ending import Collected
 from services.tools.restoring.recover import steps
-from services.tools.restoring.recover.consent import Consent
+from services.tools.restoring.recover.consent import USUAL_REASON, Consent
 from services.tools.restoring.recover.findings import Findings, read_files, read_redis
 from services.tools.restoring.recover.keys_copy import KeysCopy, is_keys_copy, open_keys
 from services.tools.restoring.recover.own_log import InstalledError, verify_own_log
@@ -222,8 +222,8 @@ def recover(
         typer.Option(
             "--without-root-key",
             help=both(
-                "Không dùng khóa gốc, vì có phần mềm gửi sự kiện bằng khóa đó.",
-                "Do not use the root key, because a program publishes with it.",
+                "Không dùng khóa gốc, vì đã mất hoặc có phần mềm gửi sự kiện bằng khóa đó.",
+                "Do not use the root key, because it is lost or a program publishes with it.",
             ),
         ),
     ] = False,
@@ -248,7 +248,7 @@ def recover(
         ),
     ] = False,
     accept_former_key: AcceptFormerKey = False,
-    reason: Reason = "Khôi phục sau khi mất dữ liệu của máy chủ",
+    reason: Reason = USUAL_REASON,
     policy: PolicyFile = None,
     data: Data = DEFAULT_DATA,
     exchange: Annotated[Path | None, typer.Option(hidden=True)] = None,
@@ -274,6 +274,7 @@ def recover(
             accept_former_key,
             collected=collected,
             skips_questions=yes,
+            without_root_key=without_root_key,
         )
         named, backup = _sort_paths(site, keys, backup)
         findings = Findings() if rehearse else _look_at(site)

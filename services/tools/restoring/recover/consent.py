@@ -1,8 +1,11 @@
 """What the operator has decided about a recovery."""
 
 from dataclasses import dataclass
+from typing import Final
 
 lazy from services.tools.restoring.putting_back.ending import Collected
+
+USUAL_REASON: Final = "Khôi phục sau khi mất dữ liệu của máy chủ"
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,3 +22,4 @@ class Consent:
     heartbeat_matches: bool = False
     collected: Collected | None = None
     skips_questions: bool = False
+    without_root_key: bool = False

@@ -39,6 +39,8 @@ class Outcome(BaseModel):
     reason: str = ""
     kept: int = 0
     """The last position of the restored log, while the recovery awaits receipts."""
+    stop_at: int | None = None
+    """The last ``--stop-at`` that the operator gave, which a later run must not forget."""
     has_ended: bool = False
     """Whether the entries that go back have been written."""
     undone_removals: list[str] = []

@@ -19,6 +19,7 @@ from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
 from services.tools.installation.protocol import Installation
 from services.tools.installation.provisioning.secrets_folder import FOUNDING
+from services.tools.restoring.recover.consent import USUAL_REASON, Consent
 from services.tools.restoring.recover.findings import Findings, read_files, read_redis
 from services.tools.restoring.recover.next_steps import (
     Outcome,
@@ -47,7 +48,6 @@ from thidua.errors import RejectError, ThiduaError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join
 lazy from services.caretaker.backups.verified_log import LogToRestore
-lazy from services.tools.restoring.recover.consent import Consent
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 lazy from services.tools.restoring.recover.plan import Plan
 
@@ -140,12 +140,22 @@ class Recovery:
                 reason=self.consent.reason,
                 arguments=[*self.key_arguments, "--receipts", FOLDER],
             )
-        if self.consent.collected is None:
+        if self.consent.reason != USUAL_REASON:
+            outcome = self._mark(outcome, reason=self.consent.reason)
+        collected = self.consent.collected
+        if collected is None:
             return outcome
-        log = None if self.plan.may_lose else self.own_log
-        log = log or verify_own_log(site.stores, found, self.keys)
-        assert log is not None  # noqa: S101 - the restore has written an archive
-        return end_recovery(site, log, outcome, self.consent, self._root_key)
+        if collected.stop_at is not None:
+            outcome = self._mark(outcome, stop_at=collected.stop_at)
+        try:
+            log = None if self.plan.may_lose else self.own_log
+            log = log or verify_own_log(site.stores, found, self.keys)
+            assert log is not None  # noqa: S101 - the restore has written an archive
+            return end_recovery(site, log, outcome, self.consent, self._root_key, self._mark)
+        except ThiduaError, KeyboardInterrupt:
+            # Under Compose, this run has stopped the notice.
+            site.await_receipts(join("\n", ("", *describe_waiting(site, outcome))))
+            raise
 
     def _install_keys(self, secrets: Path) -> None:
         self.keys.install(secrets)

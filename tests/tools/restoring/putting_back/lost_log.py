@@ -40,7 +40,7 @@ def recover(year, kept, lines, now, *, pending=None, has_root=True, keys=None, *
     root = founding.root if has_root else None
     keys = keys or year.folder / "keys"
     collected = Collected(files, **options)
-    return plan_ending(log, collected, pending or {}, keys, root, "Mất máy chủ", to_ms(now))
+    return plan_ending(log, collected, pending or {}, keys, lambda: root, "Mất máy chủ", to_ms(now))
 
 
 def plan_of(ending):

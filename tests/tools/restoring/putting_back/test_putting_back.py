@@ -4,13 +4,15 @@ import pytest
 
 from services.caretaker.backups.redis_state import PendingEvent
 from services.tools.restoring.putting_back.answers import UnknownOfficeError
+from services.tools.restoring.putting_back.arrivals import StopTooEarlyError
 from services.tools.restoring.putting_back.history import Obstacle
 from tests.audit.attacks import declare_restore
-from tests.audit.dishonest import CYCLE, HonestYear, Operator, at
+from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at
 from tests.audit.resending import PRESENT, before, play, publish, vote
 from tests.tools.restoring.putting_back.lost_log import events_in, files_of, plan_of, recover
+from thidua.client.receipt_files import sign_arrivals
 from thidua.client.receipts import DOOR_KID, parse_receipt, sign_receipt
-from thidua.clock import to_ms
+from thidua.clock import from_ms, to_ms
 from thidua.contracts import CONTRACTS
 from thidua.signing import Algorithm, SigningKey
 
@@ -94,6 +96,58 @@ def test_a_file_that_is_older_than_the_backup_is_no_answer(year):
     lines += files_of(year.founding, year.raw[: size_before(year, "07-01 00:00")])
 
     assert recover(year, year.raw[:kept], lines, LATER).answers.find_silent()["SLA"] == ["SLA/1"]
+
+
+def test_an_office_stays_silent_when_its_key_was_revoked_in_the_lost_entries(year):
+    operator = before(year, "07-01 00:00")
+    kept = len(operator.raw)
+    report(operator, "SLA", "07-01 08:00")
+    operator.administer("key-revoked.v1", {"kid": "SLA/1", "reason": "Nghỉ hưu"}, at("07-01 10:00"))
+
+    assert recover_from(operator, kept, ["SLA"]).answers.find_silent()["SLA"] == ["SLA/1"]
+
+
+def test_an_event_that_was_only_queued_is_named_and_leaves_its_office_unanswered(year):
+    operator = before(year, "07-01 00:00")
+    kept = list(operator.raw)
+    lines = files_of(year.founding, kept)
+    assert "SLA" not in recover(year, kept, lines, LATER).answers.find_silent()
+    event = report(operator, "SLA", "07-01 08:00")
+    claims = parse_receipt(operator.kept[-1]).receipt
+    queued = sign_arrivals(
+        ORIGIN, claims.rx, [claims.hash], year.founding.services["door"], DOOR_KID
+    )
+
+    ending = recover(year, kept, [*lines, event, *queued], LATER)
+
+    assert "SLA" in ending.answers.find_silent()
+    assert "no file has a receipt of its decision" in plan_of(ending)
+
+
+def test_a_closing_stays_out_after_an_event_of_its_year_that_stays_out(year):
+    [(_, closing)] = events_in(year.raw, "scoring-closed")
+    operator = Operator(year, closing.position - 1)
+    kept = list(operator.raw)
+    time = from_ms(closing.rx_ms)
+    sent = []
+    for reason in ("Mất biên nhận", "Có biên nhận"):
+        data = {"unit": "SLA", "kind": "half-year", "summary": reason}
+        sent.append(operator.publisher("SLA").sign("thidua.units.report-submitted.v1", CYCLE, data))
+        operator.record(sent[-1], time)
+    operator.record(closing.jws.decode(), time)
+    lines = [line for line in files_of(year.founding, operator.raw) if line != sent[0]]
+
+    ending = recover(year, kept, lines, LATER)
+
+    assert obstacles(ending) == [
+        ("report-submitted", Obstacle.CHAIN),
+        ("scoring-closed", Obstacle.INCOMPLETE),
+    ]
+
+
+def test_a_stop_among_the_restored_entries_is_refused(year):
+    with pytest.raises(StopTooEarlyError):
+        recover(year, year.raw, [], LATER, stop_at=len(year.raw))
 
 
 def test_a_mistyped_office_is_refused(year):
@@ -247,6 +301,7 @@ def test_without_the_root_key_the_plan_lists_those_removals_for_a_person(withhel
 
     assert TOKEN["digest"] in plan_of(ending).partition("MUST REPEAT")[2]
     assert ending.log.unannounced.position == kept
+    assert "THE RESTORE IS NOT RECORDED" in plan_of(ending)
 
 
 def test_an_event_that_was_pending_in_the_backup_keeps_its_time_and_goes_first(year):
@@ -260,6 +315,8 @@ def test_an_event_that_was_pending_in_the_backup_keeps_its_time_and_goes_first(y
 
     assert ending.log.added[: len(operator.raw)] == operator.raw
     assert ending.pending == {}
+    stopped = recover_from(operator, kept, pending=pending, stop_at=kept + 1)
+    assert stopped.result.count == 0
 
 
 def test_without_the_services_keys_nothing_is_decided_and_pending_events_stay(year, tmp_path):

@@ -129,6 +129,21 @@ def test_only_a_notice_is_served_until_the_entries_are_back_with_their_first_tim
 
 
 @pytest.mark.extended
+def test_a_later_run_needs_the_root_key_keeps_the_stop_and_takes_a_new_reason(lost, new):
+    receipts = ("--receipts", new.folder / "receipts")
+    succeeded(recover(new, *receipts, "--stop-at", str(lost.kept + 2), typed="\n"))
+    (new.data / "secrets" / "founding" / "keys" / "root.pem").unlink(missing_ok=True)
+
+    refused = thidua("recover", *receipts, "--yes", "--data", new.data, THIDUA_LANGUAGE="en")
+    succeeded(recover(new, *receipts, "--yes", "--reason", "Máy chủ bị lấy cắp"))
+
+    assert (refused.returncode, "needs the active root key" in refused.stderr) == (1, True)
+    new.start("--access", "public")
+    restored = recorded_event(read_entry(lost.kept + 2, entry(new.url, lost.kept + 2))).data
+    assert (restored.position, restored.reason) == (lost.kept, "Máy chủ bị lấy cắp")
+
+
+@pytest.mark.extended
 def test_without_receipts_the_outbox_names_the_lost_events_and_resends_on_request(lost, new):
     succeeded(recover(new, "--without-receipts", "--yes"))
     new.start("--access", "public")

@@ -103,7 +103,10 @@ class Original:
             assert served.process.poll() == 1, refusal
             assert "the repair loses: " in refusal, refusal
             command = refusal.splitlines()[-1].replace("FOLDER", str(self.keys))
-            succeeded(thidua(*shlex.split(command)[1:], typed="y\n"))
+            arguments = shlex.split(command)[1:]
+            if arguments[0] == "recover":
+                arguments.append("--without-receipts")
+            succeeded(thidua(*arguments, typed="y\ny\n"))
             served.start()
         entries = _record_and_seal(served, root_publisher(self))
         assert entries[: len(self.entries)] == self.entries

@@ -49,7 +49,7 @@ class BallotEvents {
   votes = [];
   late = 0;
   isVoid = false;
-  /** Whether a restore came after the opening and before any decryption, so that another sum may have been decrypted. */
+  /** Whether a restore came after the keys were fixed and before any decryption, so that another sum may have been decrypted. */
   wasInterrupted = false;
 
   constructor(event, hash) {
@@ -106,7 +106,7 @@ export class SecretBallots {
    */
   apply({ event, hash }) {
     if (event.type === "thidua.units.log-restored.v1") {
-      for (const one of this.#ballots.values()) one.wasInterrupted ||= one.opened !== null && one.decryptions.size === 0;
+      for (const one of this.#ballots.values()) one.wasInterrupted ||= one.fixed !== null && one.decryptions.size === 0;
       return true;
     }
     const name = /^thidua\.ballots\.([a-z-]+)\.v1$/.exec(event.type)?.[1];
