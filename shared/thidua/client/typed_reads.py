@@ -44,24 +44,23 @@ class Route[DataT](NamedTuple):
         return self.template.format(**{name: quote(part) for name, part in parts.items()})
 
     def parse(self, path: str, document: Mapping[str, Any]) -> DataT:
+        data = self.extract(document)
+        if isinstance(data, Mapping):
+            # A pledge's or a ranking's own field of this name is that of its event, if it has one.
+            data = {**data, "position": document["position"]}
         try:
-            parsed = _adapter(self.kind).validate_python(self.extract(document))
+            parsed = _adapter(self.kind).validate_python(data)
         except ValidationError as error:
             raise UnreadableAnswerError(path, error) from None
-        result: DataT = _at_position(parsed, document["position"])
+        if isinstance(parsed, tuple):
+            parsed = reads.Rows(parsed)
+            parsed.position = document["position"]
+        result: DataT = parsed
         return result
 
     def dump(self, data: object) -> object:
         """Return the JSON from which :meth:`parse` gives *data*."""
         return _adapter(self.kind).dump_python(data, mode="json", warnings="error")
-
-
-def _at_position(parsed: Any, position: int) -> Any:
-    if isinstance(parsed, tuple):
-        rows = reads.Rows(parsed)
-        rows.position = position
-        return rows
-    return None if parsed is None else parsed.model_copy(update={"position": position})
 
 
 @cache

@@ -20,7 +20,13 @@ YEAR = "BVHTTDL/BGPB/2020"
 ROUTES = {
     name: route for name, route in vars(typed_reads).items() if type(route) is typed_reads.Route
 }
-FROM_ELSEWHERE_IN_THE_ANSWER = {"BALLOTS.chosen", "BALLOTS.outdated", "PLEDGE.outdated"}
+FROM_ELSEWHERE_IN_THE_ANSWER = {
+    "OFFICERS.position",
+    "PLEDGE.position: null",
+    "BALLOTS.chosen",
+    "BALLOTS.outdated",
+    "PLEDGE.outdated",
+}
 REPORT = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")
 
 
@@ -155,8 +161,8 @@ def test_a_later_servers_fields_and_states_are_accepted_and_a_changed_field_is_n
 def test_a_result_that_the_answer_lists_as_outdated_says_so():
     ballots = [{"ballot": name, "about": "co", "state": "decided"} for name in ("one", "two")]
     outdated = [{"kind": "ballot", "name": "two"}, {"kind": "pledge", "name": None}]
-    read = typed_reads.BALLOTS.parse("", {"data": ballots, "outdated": outdated})
-    pledge = {"data": {"version": 1, "state": "sent"}, "outdated": outdated}
+    read = typed_reads.BALLOTS.parse("", {"data": ballots, "outdated": outdated, "position": 9})
+    pledge = {"data": {"version": 1, "state": "sent"}, "outdated": outdated, "position": 9}
     assert [one.outdated for one in (*read, typed_reads.PLEDGE.parse("", pledge))] == [
         False,
         True,
@@ -193,3 +199,9 @@ def test_a_site_that_lags_gives_no_stale_result_but_one_that_lost_the_event_answ
 
     fake.restore(0, declared=False)
     assert fake.read_ranking(YEAR) is None
+
+
+@pytest.mark.parametrize("own", [None, 3])
+def test_a_results_position_is_the_answers_and_not_its_events(own):
+    answer = {"data": {"version": 1, "state": "sent", "position": own}, "position": 9}
+    assert typed_reads.PLEDGE.parse("", answer).position == 9

@@ -4,6 +4,7 @@ import json
 from dataclasses import replace
 from itertools import groupby
 from pathlib import Path
+from typing import override
 
 import pytest
 
@@ -26,6 +27,7 @@ WRITTEN = sorted(path.stem for path in Path(__file__).parent.glob("*.jsonl"))
 class UncheckedYear(Year):
     """A year whose readers are not asked, because only its log matters here."""
 
+    @override
     def check(self, *checks):
         pass
 

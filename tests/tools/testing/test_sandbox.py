@@ -9,6 +9,7 @@ import pytest
 
 import thidua
 from services.tools.testing.example_year import EVENTS_FILE
+from tests.docs.markdown_pages import blocks
 from tests.support.paths import ROOT
 from thidua import events
 
@@ -89,3 +90,24 @@ def test_the_example_enters_a_past_year_once_and_leaves_no_task(sandbox):
     assert sandbox.authority.read_ranking(year).position == ranking.position
     tasks = sandbox.authority.read_tasks(unit=example["CHAIR"])
     assert not [task for task in tasks if task.required and task.subject == year]
+
+
+def manuals_function(name):
+    page = ROOT / "docs/integrate/python.md"
+    [program] = [block.text for block in blocks(page) if f"def {name}" in block.text]
+    names = {"thidua": thidua}
+    exec(program, names)
+    return next(value for key, value in names.items() if key.startswith(name))
+
+
+def test_the_manuals_test_passes(sandbox):
+    manuals_function("test_a_report_is_dated")(sandbox)
+
+
+def test_the_manuals_program_sends_nothing_after_a_failed_rehearsal(sandbox):
+    send_year, member = manuals_function("send_year"), sandbox.client("CC")
+    with pytest.raises(ValueError, match="DD"):
+        send_year(member, sandbox.year, {"own": report("CC"), "other": report("DD")})
+    assert not member.read_reports(sandbox.year)
+    send_year(member, sandbox.year, {"own": report("CC")})
+    assert member.read_reports(sandbox.year)
