@@ -8,7 +8,7 @@ from thidua.cli.answers import Exit, note, show
 from thidua.client.rehearsal import Derived, Rehearsal, rehearse_events
 from thidua.client.trial import try_event
 from thidua.contracts import EventData
-from thidua.contracts.units import RankingConsolidated
+from thidua.contracts.units import RankingConsolidatedV3
 from thidua.language import both, concat, join
 lazy from thidua.client.outgoing import Outgoing
 lazy from thidua.client.publisher_client import PublisherClient
@@ -82,7 +82,7 @@ def note_remarks(rehearsal: Rehearsal) -> None:
 
 def _derived_lines(derived: Derived) -> Iterator[str]:
     yield join("\t", [both("sẽ phát sinh", "would follow"), derived.type, derived.subject])
-    if isinstance(derived.data, RankingConsolidated):
+    if isinstance(derived.data, RankingConsolidatedV3):
         for row in derived.data.rows:
             yield f"\t{row.rank}\t{row.unit}\t{row.total}"
 

@@ -15,7 +15,7 @@ from thidua.client.lost_events import LOST_IN_RESTORE, loss_reason
 from thidua.client.outbox_state import Item, State
 from thidua.client.results import earlier_refusal_reason, undone_reason
 from thidua.clock import format_instant
-from thidua.contracts import CONTRACTS
+from thidua.contracts import CONTRACTS, upcast
 from thidua.errors import RejectError, RetryError
 from thidua.language import both, concat
 from thidua.refusals import Code
@@ -68,7 +68,7 @@ class Trial:
 
 
 class Derived(NamedTuple):
-    """An event that a service would emit. ``data`` is its model, or a dictionary if this release lacks the type."""
+    """An event that a service would emit. ``data`` is its newest model, or a dictionary if this release lacks the type."""
 
     type: str
     subject: str
@@ -216,5 +216,5 @@ def _as_document(item: Item) -> dict[str, Any]:
 def _derived(document: Mapping[str, Any]) -> Derived:
     data = document["data"]
     if contract := CONTRACTS.get(document["type"]):
-        data = contract.data.model_validate_json(json.dumps(data))
+        data = upcast(contract.data.model_validate_json(json.dumps(data)))
     return Derived(document["type"], document["subject"], data)
