@@ -9,6 +9,7 @@ from fastapi.responses import HTMLResponse
 from services.archive.check_results import read_checks, status_indicators
 from services.archive.table_check import read_table_check
 from services.portal.core.desk.submissions import publishers_that_can_correct
+from services.portal.core.forms.entry_changes import changes_between
 from services.portal.core.forms.event_fields import cited_files, describe_event
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
@@ -71,8 +72,15 @@ def audit_pages(site: Site, language: str) -> APIRouter:
                 if event
                 else ()
             )
+            changes = []
+            if record.replaces and record.replaces.change != "withdrawn":
+                formatter = Formatter(language, read, record.subject)
+                changes = changes_between(
+                    site.live, read, formatter, record.replaces.original, position
+                )
             context: dict[str, Any] = {
                 "entry": record,
+                "changes": changes,
                 "desks": [] if read.is_earlier else publishers_that_can_correct(record),
                 "refusal": find_refused_event(read, position),
                 "proven": proven,

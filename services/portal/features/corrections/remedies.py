@@ -70,6 +70,18 @@ def find_correction_task(desk_request: DeskRequest, live: LiveLedger, name: str)
     )
 
 
+def find_later_correction(desk_request: DeskRequest, live: LiveLedger, name: str) -> Task | None:
+    """Return the task that corrects the version in force, if the correcting task *name* is about an earlier one."""
+    action, _, number = name.partition(".")
+    event = live.recorded_event(int(number)) if action == _CORRECT and number.isdecimal() else None
+    if event is None:
+        return None
+    for row in latest_event_per_item(desk_request.read, event.subject):
+        if row["item"] == recorded_item_key(event.data) and row["position"] > int(number):
+            return find_correction_task(desk_request, live, f"{_CORRECT}.{row['position']:08}")
+    return None
+
+
 def find_blocking_refusal(desk_request: DeskRequest, task: Task) -> Refused | None:
     """
     Return the refusal that a correction or withdrawal would receive now, or ``None`` if it is possible.

@@ -33,6 +33,7 @@ from services.portal.core.desk.resubmission import position_of_replaced_submissi
 from services.portal.core.desk.task_seasons import early_notice
 from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.draft_changes import PREVIOUS_INPUT_FIELD
+from services.portal.core.forms.entry_changes import changes_between
 from services.portal.core.forms.form_parsing import (
     FieldError,
     FormInput,
@@ -50,6 +51,7 @@ from services.portal.features.corrections.blocking_entries import find_blocking_
 from services.portal.features.corrections.remedies import (
     find_blocking_refusal,
     find_correction_task,
+    find_later_correction,
 )
 from services.portal.features.excel.workbooks import workbook_rules_for_unit
 from services.portal.features.recording.record_responses import find_response_task
@@ -368,7 +370,15 @@ class _FormPages(DeskPages):
 
         The page offers to copy any submitted text into the form of a similar task.
         """
-        described = describe_input(name.partition(".")[0], typed, desk_request.formatter, {})
+        event, formatter = name.partition(".")[0], desk_request.formatter
+        similar, changes = similar_tasks(desk_request, name), []
+        later = find_later_correction(desk_request, self.live, name)
+        if later and later.original:
+            event, similar = later.event_name, [later]
+            positions = int(name.partition(".")[2]), later.original.position
+            words = formatter.for_cycle(later.offer.subject)
+            changes = changes_between(self.live, desk_request.read, words, *positions)
+        described = describe_input(event, typed, formatter, {})
         response = self.render_page(
             "closed_task.html",
             f"{ROOT}/{desk_request.code}/{name}",
@@ -380,9 +390,9 @@ class _FormPages(DeskPages):
             lines=[*described, *typed.get(LEFTOVERS_FIELD, ())],
             typed={DRAFT_FIELD: (name,), **typed},
             similar=[
-                (task, task_title(task, desk_request.display_names(task)))
-                for task in similar_tasks(desk_request, name)
+                (task, task_title(task, desk_request.display_names(task))) for task in similar
             ],
+            changes=changes,
         )
         response.status_code = 404
         return response

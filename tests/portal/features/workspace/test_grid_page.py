@@ -109,6 +109,32 @@ def test_a_change_made_after_the_review_opened_stops_the_signature(page, desk, n
     expect(page.locator(".changes tbody tr")).to_have_text(["Đơn vị AA, 1.1: Cụm chấm 12 11"])
 
 
+@pytest.mark.usefixtures("allow_errors")
+def test_a_correction_that_a_colleague_overtakes_shows_both_values(page, desk, new_page):
+    cell(page, "cum-cham/AA/1.1").fill("10")
+    cell(page, "diem/ngay-cham").fill(day("20/11"))
+    sign(page, "Bảng tổng hợp điểm")
+    other = new_page()
+    desk.sit_down(other)
+    for one, points in ((page, "11"), (other, "12")):
+        open_tab(one, desk, "diem")
+        cell(one, "cum-cham/AA/1.1").fill(points)
+        review(one, "Gõ nhầm số")
+
+    def overtake(route):
+        other.locator("#sign").click()
+        expect(other.locator("#outcome")).to_contain_text("Đã ghi tất cả")
+        route.continue_()
+
+    page.route("**/v1/keys/**/head*", overtake, times=1)
+    page.locator("#sign").click()
+
+    expect(page.locator("#wrong")).to_contain_text(
+        "Người khác vừa sửa ô này thành: 12", timeout=20_000
+    )
+    expect(page.get_by_role("button", name="Dùng giá trị của tôi: 11")).to_be_visible()
+
+
 def test_on_a_phone_the_criterion_stays_in_view_of_the_cell_that_is_edited(page, desk):
     page.set_viewport_size({"width": 360, "height": 740})
     open_tab(page, desk, "diem?don-vi=AA")

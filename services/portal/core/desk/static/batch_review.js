@@ -16,8 +16,12 @@ const [button, outcome, progress] = ["sign", "outcome", "progress"].map((id) => 
 const sender = new BatchSender(origin, events);
 const recorded = () => events.length - sender.remaining.length;
 let isSending = false;
-/** What a page does before the first event is signed and after the last is recorded. `before` returns the final events, or null. */
-export const steps = { before: async () => events, after: async () => {} };
+/**
+ * What a page does before the first event is signed, after the last is recorded, and if a colleague's change overtakes one.
+ *
+ * `before` returns the final events, or null.
+ */
+export const steps = { before: async () => events, after: async () => {}, overtaken: () => {} };
 let hasBegun = false;
 
 function report(text, className = "") {
@@ -77,6 +81,7 @@ async function signAll() {
   } catch (error) {
     button.disabled = false;
     showFailure(error);
+    if (error.problem?.code === "ENTRY_REPLACED") steps.overtaken();
     return;
   } finally {
     isSending = false;

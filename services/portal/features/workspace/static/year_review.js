@@ -28,6 +28,8 @@ for (const box of review.querySelectorAll(".statements input")) {
 }
 attendHanding(() => draft.fields);
 
+// The draft is kept, and its review sets each of its values beside the colleague's.
+steps.overtaken = () => setTimeout(() => draft.review());
 steps.before = async (key) => {
   if (!questions.every((question) => question.reportValidity()) || !(await isNewest(key))) return null;
   saveAnswers();
