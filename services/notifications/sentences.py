@@ -212,6 +212,9 @@ def _with_scored_points(read: ReadSnapshot, entry: TimelineEntry) -> str:
     scores = read_unit_scores(read, entry.subject, entry.facts["unit"])
     if scores.total is None or scores.maximum is None:
         return entry.vi
+    if scores.unscored:
+        left = f"Còn {len(scores.unscored)} tiêu chí chưa chấm nên chưa có tổng điểm"
+        return _followed_by(entry.vi, left)
     points = f"{_points(scores.total)}/{_points(scores.maximum)}"
     return _followed_by(
         entry.vi, f"Tổng điểm các tiêu chí hiện là {points}, chưa tính điểm thưởng, điểm trừ"

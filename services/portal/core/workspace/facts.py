@@ -14,7 +14,7 @@ lazy from thidua.words.codes import Word
 
 
 class AskedInReview(Enum):
-    """A field's value that the review asks for, if the event has to be signed."""
+    """A field's value that the review asks for, if the event has to be signed. It may also stand in a row of a list."""
 
     REASON = auto()
     SOURCE = auto()
@@ -34,6 +34,8 @@ class Fact(NamedTuple):
     document: str | None = None
     """The source of such a record, if the review need not ask for one."""
     required_cells: Sequence[Cell] = ()
+    correction: str | None = None
+    """The reason for its correction, if the review need not ask for one."""
     has_own_date: bool = True
     """False if the judge moves its date along with another item's."""
     correct_if_changed: Hashable = None

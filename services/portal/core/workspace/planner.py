@@ -354,15 +354,28 @@ class Planner:
         if self.year.judge_version < fact.since:
             self._ask_for_newer_rules(fact)
             return None
-        given = {
-            name: self._answer(value) if isinstance(value, AskedInReview) else value
-            for name, value in values.items()
-        }
+        given = {name: self._with_answers(value) for name, value in values.items()}
         return self.year.validate(
             fact.cells,
             fact.event_type,
             {**dict(fact.recorded_item.data if fact.recorded_item else {}), **given},
         )
+
+    def _with_answers(self, value: object) -> object:
+        match value:
+            case AskedInReview():
+                return self._answer(value)
+            case list():
+                return [self._with_answers(item) for item in value]
+            case dict():
+                return {name: self._with_answers(item) for name, item in value.items()}
+            case _:
+                return value
+
+    def _correction_reason(self, fact: Fact) -> str:
+        if fact.correction and not self.year.is_typing_error:
+            return fact.correction
+        return self._answer(AskedInReview.REASON)
 
     def _plan_event(
         self, fact: Fact, data: EventData, *, is_correction: bool = False, subject: str = ""
@@ -380,7 +393,7 @@ class Planner:
                 ),
             )
         subject = subject or (year.frame.authority if data.SCOPE is Scope.REGISTRY else year.cycle)
-        attributes = {"correction": self._answer(AskedInReview.REASON) if is_correction else None}
+        attributes = {"correction": self._correction_reason(fact) if is_correction else None}
         if actor != year.request.code:
             # The authority needs no grant to correct a record.
             if not (is_correction or self._grant(fact.cells, actor, subject)):

@@ -26,7 +26,7 @@ State = Literal["unscored", "provisional", "ranked", "approved", "under-review"]
 @dataclass(frozen=True, kw_only=True)
 class UnitStanding:
     """
-    One unit's result so far. ``total`` is ``None`` until the cluster has scored the unit, and if it is not ranked.
+    One unit's result so far. ``total`` is ``None`` until the cluster has scored every criterion, and if the unit is not ranked.
 
     ``place`` is its line in the latest ``ranking``. While that is under review, ``total`` is today's figure.
     """
@@ -36,6 +36,7 @@ class UnitStanding:
     table: ScoringTableV5
     claim: SelfScore | None
     total: str | None
+    unscored: list[str]
     changes: list[PointChange]
     parts: list[TotalPart]
     ranking: Ranking | None
@@ -66,7 +67,7 @@ def read_standing(request: DeskRequest, cycle: str, tasks: Iterable[Task]) -> Un
     state = _state(ranking, has_scores=has_scores)
     line: RankedUnit | StandingV2 | None = place
     if state in {"provisional", "under-review"}:
-        line = _provisional_line(request, cycle) if has_scores else None
+        line = _provisional_line(request, cycle) if has_scores and not scores.unscored else None
     classes = read_performance_classes(read, cycle, ranking.version) if ranking else None
     classed = classes.class_for_unit(unit) if classes else None
     claim = read_self_scores(read, cycle).get(unit)
@@ -76,6 +77,7 @@ def read_standing(request: DeskRequest, cycle: str, tasks: Iterable[Task]) -> Un
         table=table,
         claim=claim if claim and claim.total is not None else None,
         total=format_points(Decimal(line.total)) if line else None,
+        unscored=scores.unscored,
         changes=changes,
         parts=_unlisted_parts(line, scores, table) if line else [],
         ranking=ranking,

@@ -7,6 +7,7 @@ from functools import cache, partial
 from typing import Final, Literal, NamedTuple
 
 from services.portal.features.scoring.protests import protest_tasks
+from services.portal.features.scoring.score_reasons import NO_REASON
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import paper_records_at_positions
 from services.reporting.queries.registry.members import read_leaving_days
@@ -142,7 +143,8 @@ class PointChanges:
 
     def _finding(self, ground: str, points: str, row: Row) -> Finding:
         position = row["position"]
-        return Finding(ground, points, row["reason"], position, self._author(position))
+        reason = None if row["reason"] == NO_REASON else row["reason"]
+        return Finding(ground, points, reason, position, self._author(position))
 
     def _protests(
         self, about: Literal["criterion", "adjustment"], code: str

@@ -3,13 +3,15 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal
-from typing import Any, Final, NamedTuple
+from textwrap import shorten
+from typing import Any, Final, NamedTuple, cast
 
 from services.portal.core.field_names import event_field
 from services.portal.core.workspace.assumed_dates import with_deadline
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER, YearEditor
 from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
+from services.portal.features.scoring.score_reasons import NO_REASON, Difference, answers_in_person
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -22,7 +24,8 @@ lazy from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 OWN, AGREED = "tu-cham", "cum-cham"
 """A cell's key is one of these, the unit, and the code of a criterion or the name of a bonus or penalty."""
 _EVIDENCE: Final = "minh-chung"
-CRITERION_KEYS: Final = (f"{OWN}/", f"{AGREED}/", "ghi-chu/", f"{_EVIDENCE}/")
+_REASON: Final = "ly-do-cham"
+CRITERION_KEYS: Final = (f"{OWN}/", f"{AGREED}/", "ghi-chu/", f"{_EVIDENCE}/", f"{_REASON}/")
 """The beginnings of the keys that end in a criterion's code."""
 _LATER_DECISIONS: Final = frozenset({"protest", "review"})
 
@@ -255,7 +258,9 @@ class Sheet:
 class AgreedScores:
     """The cluster's scores for a unit, by criterion. A score that came from a cross-check is changed by the cluster's correction."""
 
-    def __init__(self, year: YearEditor, table: ScoringTableV5, unit: str, scored_on: Cell) -> None:
+    def __init__(
+        self, year: YearEditor, table: ScoringTableV5, unit: str, scored_on: Cell, sheet: Sheet
+    ) -> None:
         t, old = year.t, year.recorded.find(s.ScoresAgreed, unit=unit)
         self.old, self._table, self._unit, self._lines = (
             old,
@@ -320,6 +325,76 @@ class AgreedScores:
         }
         label = f"{year.formatter.name(unit)}: {t('ngày chấm điểm', 'scored on')}"
         self._day = year.date_cell(f"ngay-cham/{unit}", label, OFFICER, old, scored_on)
+        self._claimed = sheet.cells
+        self._is_in_person = answers_in_person(year, sheet.old)
+        self._reasons = dict(self._reason_cells(year))
+        self._changed = [
+            code
+            for code, cell in self.cells.items()
+            if cell.is_changed and code not in self._corrections
+        ]
+        self._correction = self._evident_reason()
+
+    def _differs(self, code: str) -> bool:
+        claimed, given = self._claimed[code].value, self.cells[code].value
+        return claimed is not None and given is not None and claimed != given
+
+    def _reason_cells(self, year: YearEditor) -> Iterator[tuple[str, Cell]]:
+        """Yield a cell for each score that has or needs a reason. A cross-check and a correction carry their own."""
+        label_of = _labeller(year, self._unit, year.t("lý do Cụm chấm", "the cluster's reason"))
+        for code, cell in self.cells.items():
+            key, line = f"{_REASON}/{self._unit}/{code}", self._scores.get(code)
+            is_agreed = (line or cell.is_changed) and code not in self._corrections
+            recorded = line and line.reason
+            if recorded or key in year.draft or (is_agreed and self._differs(code)):
+                reason = year.cell(
+                    key,
+                    "line",
+                    label_of(code),
+                    recorded,
+                    cell.lock_reason,
+                    recorded_item=self.old if line else None,
+                    is_prose=True,
+                )
+                yield code, reason
+
+    def _typed_reason(self, code: str) -> str | None:
+        reason = self._reasons.get(code)
+        return reason.value if reason and reason.is_changed else None
+
+    def _evident_reason(self) -> str | None:
+        """Return why the recorded scores change, if the draft only continues them or says why in its cells."""
+        others = (self._day, *self._removed.values())
+        if any(cell.is_changed or cell.changes_with_source for cell in others):
+            return None
+        codes = [*self._changed, *(x for x, cell in self._reasons.items() if cell.is_changed)]
+        corrected = [code for code in dict.fromkeys(codes) if code in self._scores]
+        if not corrected:
+            return "Chấm tiếp các tiêu chí còn lại" if codes else None
+        if not all(map(self._typed_reason, corrected)):
+            return None
+        text = "; ".join(f"Tiêu chí {code}: {self._typed_reason(code)}" for code in corrected)
+        return text if len(text) in ANSWER_LENGTH else None
+
+    def _reason_of(self, code: str) -> str | AskedInReview | None:
+        """Return the reason to record. An officer's new points take the reason for its correction, and not that for the old points."""
+        cell = self._reasons[code]
+        if cell.is_changed or code not in self._changed or not self._is_in_person:
+            return cast("str | None", cell.value)
+        if self.old and self._correction is None and self._differs(code):
+            return AskedInReview.REASON
+        return None
+
+    def differences(self) -> Iterator[Difference]:
+        for code, reason in self._reasons.items():
+            is_owed = self._is_in_person and code in self._changed and self._differs(code)
+            yield Difference(
+                reason.label.rpartition(": ")[0],
+                self._claimed[code],
+                self.cells[code],
+                reason,
+                is_unexplained=is_owed and self._reason_of(code) is None,
+            )
 
     def facts(self) -> Iterator[Fact | Fault]:
         unit, scores = self._unit, {code: dict(line) for code, line in self._scores.items()}
@@ -335,6 +410,9 @@ class AgreedScores:
                     {"points": None, "value": cell.value} if is_value else {"points": cell.value}
                 )
                 scores[code] = {**scores.get(code, {}), "criterion": code, **given}
+        explained = [code for code in self._reasons if code in scores]
+        for code in explained:
+            scores[code]["reason"] = self._reason_of(code)
         lines = [
             {name: value for name, value in scores[code].items() if value is not None}
             for code in (*self._lines, *self._removed)
@@ -342,8 +420,17 @@ class AgreedScores:
         ]
         if lines:
             at = [*self.cells.values(), *self._removed.values(), self._day]
+            at += (self._reasons[code] for code in explained)
             values: dict[str, object] = {"unit": unit, "scores": lines}
-            yield Fact(at, s.ScoresAgreed, OFFICER, values, self.old, self._day.value)
+            yield Fact(
+                at,
+                s.ScoresAgreed,
+                OFFICER,
+                values,
+                self.old,
+                self._day.value,
+                correction=self._correction,
+            )
         for code, points in self._corrections.items():
             old = self._corrected[code]
             if old or points:
@@ -407,13 +494,16 @@ class Adjustment:
             is_prose=True,
         )
         self._reason = replace(self.note, value=self.note.value or usual)
+        self._name = f"{year.formatter.name(unit)}, {row.label}"
+        self._differs = bool(self.claim.value) and self.given.value not in {None, self.claim.value}
+        self._is_in_person = answers_in_person(year, claim)
         self._given_reason = year.copied_cell(
             f"ly-do-diem/{key}",
             "line",
             f"{labels[AGREED]}, {why}",
             given and given.data.reason,
             lock,
-            self._reason,
+            self._usual_answer(usual, is_units_own=bool(claim and claim.signer)),
             recorded_item=given,
             is_prose=True,
         )
@@ -424,6 +514,31 @@ class Adjustment:
         self._given_on = year.date_cell(
             f"ngay-cho-diem/{key}", f"{labels[AGREED]}, {when}", OFFICER, given, scored_on
         )
+
+    def _usual_answer(self, usual: str, *, is_units_own: bool) -> Cell:
+        """Return the source of the cluster's reason. A unit's words are quoted as the unit's, and only for the points that they claim."""
+        words = self._reason.value
+        if not self.claim.value or words == usual:
+            return self._reason
+        if self._differs:
+            return Cell(label=NO_REASON, value=NO_REASON)
+        if is_units_own:
+            quoted = shorten(
+                f"Theo đề nghị của đơn vị: {words}", ANSWER_LENGTH[-1], placeholder="…"
+            )
+            return replace(self._reason, value=quoted)
+        return self._reason
+
+    @property
+    def _awaits_reason(self) -> bool:
+        """Whether an officer gives other points than the unit claimed, and has typed no reason for them."""
+        is_typed = self._given_reason.is_changed and self._given_reason.text
+        return self._is_in_person and self._differs and self.given.is_changed and not is_typed
+
+    def differences(self) -> Iterator[Difference]:
+        if self._differs:
+            is_unexplained = self._awaits_reason and self.given.recorded_item is None
+            yield Difference(self._name, self.claim, self.given, self._given_reason, is_unexplained)
 
     def facts(self) -> Iterator[Fact | Fault]:
         claim, given, note = self.claim, self.given, self.note
@@ -456,6 +571,8 @@ class Adjustment:
                 "points": given.value,
                 "reason": self._given_reason.value,
             }
+            if self._awaits_reason and given.recorded_item:
+                values["reason"] = AskedInReview.REASON
             yield Fact(
                 at,
                 u.PointsAdjusted,
@@ -484,7 +601,7 @@ class ScoreColumn:
     ) -> None:
         self.unit, self.lines = unit, table.criteria_for_unit(unit)
         self.sheet = Sheet(year, table, unit, scored_on)
-        self.scores = AgreedScores(year, table, unit, scored_on)
+        self.scores = AgreedScores(year, table, unit, scored_on, self.sheet)
         self.adjustments = {row.name: Adjustment(year, unit, row, scored_on) for row in rows}
         items = self.adjustments.items()
         self.own = self.sheet.cells | {name: one.claim for name, one in items if one.claim.key}
@@ -492,6 +609,18 @@ class ScoreColumn:
         self.notes = self.sheet.notes | {name: one.note for name, one in items}
         evidence = self.sheet.evidence | {name: one.evidence for name, one in items if one.evidence}
         self.evidence = {name: one.cell for name, one in evidence.items()}
+
+    @property
+    def unscored(self) -> list[str]:
+        """The criteria that are still blank, once the cluster has scored any."""
+        blank = [code for code, cell in self.scores.cells.items() if cell.value is None]
+        return [] if len(blank) == len(self.scores.cells) else blank
+
+    def differences(self) -> Iterator[Difference]:
+        """Yield the rows in which the cluster's points have or need a reason."""
+        yield from self.scores.differences()
+        for adjustment in self.adjustments.values():
+            yield from adjustment.differences()
 
     def facts(self) -> Iterator[Fact | Fault]:
         # Agreed scores make a unit take part. A sheet that exists already must precede them in time.

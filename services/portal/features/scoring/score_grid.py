@@ -73,11 +73,23 @@ def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Point
             column,
             _own_points(column),
             points_of(scores.get(column.unit, {})),
-            lines.get(column.unit),
+            None if _is_withheld(column) else lines.get(column.unit),
             units.deducted_points(year.ledger.units, year.cycle, column.unit),
         )
         for column in columns
     ]
+
+
+def _is_withheld(column: ScoreColumn) -> bool:
+    """Return whether a unit's sum so far would pass for its total. Only whoever enters the scores needs that sum."""
+    return bool(column.unscored) and all(x.lock_reason for x in column.scores.cells.values())
+
+
+def _total_cell(year: YearEditor, one: _Points) -> Cell:
+    if _is_withheld(one.column):
+        count = len(one.column.unscored)
+        return Cell(year.t(f"còn {count} tiêu chí", f"{count} left"), "number")
+    return number_cell(one.line.total if one.line else None)
 
 
 def _own_points(column: ScoreColumn) -> dict[str, Decimal]:
@@ -201,7 +213,7 @@ def score_grid(
             table.total,
             lambda one: (
                 number_cell(_self_score(table, adjustments, one).total),
-                number_cell(one.line.total if one.line else None),
+                _total_cell(year, one),
             ),
             style="total",
             hint=_excess_hint(year, table, adjustments, shown[0]) if is_single else "",

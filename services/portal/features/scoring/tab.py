@@ -20,6 +20,7 @@ from services.portal.features.scoring.score_grid import (
     self_score_page,
     unit_choice,
 )
+from services.portal.features.scoring.score_reasons import NO_REASON, ask_for_reasons, reason_tables
 from services.portal.features.scoring.unit_pages import needed_units, shown_units
 from services.units import queries as units
 from thidua.contracts import scoring as s
@@ -75,6 +76,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     yield Part(
         tables=lambda: [
             score_grid(year, table, rows, columns),
+            *_reason_tables(year, columns),
             *_evidence_table(year, table, rows, columns),
             fields(t("Chốt điểm", "Closing"), *dates, links=_ranking_link(year)),
             *_sheet_dates(year, columns),
@@ -140,7 +142,9 @@ def _adjustment_rows(year: YearEditor, table: ScoringTableV5) -> list[Adjustment
         reasons[given.data.adjustment][given.data.unit] = given.data.reason
     for claim in year.recorded.all(s.BonusClaimed):
         kinds.setdefault(claim.data.adjustment, "bonus")
-        reasons[claim.data.adjustment].setdefault(claim.data.unit, claim.data.reason)
+        of_units = reasons[claim.data.adjustment]
+        if of_units.get(claim.data.unit, NO_REASON) == NO_REASON:
+            of_units[claim.data.unit] = claim.data.reason
     for name, kind in kinds.items():
         reason, *others = dict.fromkeys(reasons[name].values())
         row = AdjustmentRow(name, kind, reason)
@@ -195,10 +199,38 @@ def _notes(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Note]:
         yield Link(year.t("Bảng xếp hạng", "Ranking"), year.public_url("xep-hang"))
     yield from ranking_effects(year)
     yield from class_effects(year)
+    yield from ask_for_reasons(year, [one for column in columns for one in column.differences()])
+    yield from _partly_scored(year, columns)
     # Only the unit can change a sheet that it signed.
     for cell, message in (fault for column in columns for fault in column.sheet.misfits()):
         if cell.lock_reason and year.frame.rulebook != year.unedited.frame.rulebook:
             yield Information(f"{year.locked_warning(cell)} {year.t(*message[:2])}")
+
+
+def _partly_scored(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Information]:
+    """Say that a blank is not the unit's own score, as it is in a cross-check."""
+    counts = "; ".join(
+        f"{year.formatter.name(column.unit)} ({len(column.unscored)})"
+        for column in columns
+        if column.unscored and any(cell.is_changed for cell in column.scores.cells.values())
+    )
+    if counts:
+        text = year.t(
+            "Ô Cụm chấm để trống không lấy điểm tự chấm. Các đơn vị sau còn tiêu chí chưa chấm nên chưa có tổng điểm",
+            "A blank agreed score does not take the self-score. These units have criteria left, and so no total yet",
+        )
+        yield Information(f"{text}: {counts}.")
+
+
+def _reason_tables(year: YearEditor, columns: list[ScoreColumn]) -> list[Table]:
+    shown = shown_units(year)
+    differences = [
+        one
+        for column in columns
+        for one in column.differences()
+        if column.unit in shown or year.error_of(one.reason)
+    ]
+    return reason_tables(year, differences)
 
 
 def _evidence_table(

@@ -93,6 +93,11 @@ class Scores:
     total: str | None = None
     claims: list[dict[str, Any]] = field(default_factory=list)
 
+    @property
+    def unscored(self) -> list[str]:
+        """The criteria that the cluster has left without points so far. While there are any, ``total`` is only a part."""
+        return [line.criterion for line in self.criteria if line.points is None]
+
 
 def read_unit_scores(
     read: ReadSnapshot, cycle: str, unit: str, grounds: Container[str] | None = None

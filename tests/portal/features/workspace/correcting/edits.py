@@ -144,6 +144,7 @@ ORDINARY = [
     *dated("bao-cao/quy-1/CC/ngay", "15/4"),
     *cell("ket-qua/CC/ct-1", "2", ""),
     *cell("cum-cham/CC/1.1", "20"),
+    *cell("ly-do-cham/CC/1.1", "Thiếu minh chứng"),
     *cell("cum-cham/BB/2", "80"),
     *cell("tu-cham/CC/1.1", "29"),
     *cell("tu-cham/CC/2", "90"),
