@@ -69,7 +69,7 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:  # noqa
     intake = Intake(store, source, now, writes_mail)
     quiet = timedelta(seconds=settings.mail_quiet_seconds)
     mailer = Mailer(store, source, quiet, settings.is_sandbox)
-    outbox = Outbox(store, settings.site, mailer.ended_units)
+    outbox = Outbox(store, settings.site, mailer.ended_units, mailer.recheck)
     stream, figures = Names(settings.partition).events(GROUP), NotificationMetrics()
     tasks, news = figures.tasks, {name: asyncio.Event() for name in endpoints}
 

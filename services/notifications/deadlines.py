@@ -13,9 +13,15 @@ from services.notifications.cluster_roles import (
     running_cycles,
     subject_name,
 )
-from services.notifications.letters import Item, describe_deadline, digest_letter, reminder_letter
-from services.notifications.outbox import enqueue
-from services.notifications.rules import task_link
+from services.notifications.letters import (
+    Item,
+    Letter,
+    describe_deadline,
+    digest_letter,
+    reminder_letter,
+)
+from services.notifications.outbox import MailKind, enqueue, was_sent
+from services.notifications.rules import linked_task, task_link
 from services.notifications.store import Store, set_variable
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.organisations import read_cluster_terminology
@@ -114,19 +120,51 @@ def write_reminder(
     log_time: datetime,
     now: datetime,
 ) -> Literal["queued", "already-sent", "no-address", "nothing-due"]:
-    """Queue a mail that reminds a unit of its due steps in a cycle, at most once a day, and return the outcome."""
-    today = local_day(log_time)
-    steps = read_progress_board(read, cycle, log_time).due_steps_of(unit)
-    if not steps:
+    """
+    Queue a mail that reminds a unit of its due steps in a cycle, at most once a day, and return the outcome.
+
+    That is ``queued`` until the mail server has taken the day's mail.
+    """
+    items = _reminder_lines(read, cycle, unit, log_time)
+    if not items:
         return "nothing-due"
-    items = [_deadline_mail_line(read, cycle, step, today) for step in steps]
     name = get_name_lookup(read).full_name
     letter = reminder_letter(unit, name(unit), name(sender), subject_name(read, cycle), items)
     with store.writing() as connection:
-        is_new = enqueue(connection, "reminder", f"{cycle} {today}", letter, now)
+        key = f"{cycle} {local_day(log_time)}"
+        is_new = enqueue(connection, "reminder", key, letter, now)
         if not find_addresses(connection, owner=unit, is_subscribed=True, error=None):
             return "no-address"
-    return "queued" if is_new else "already-sent"
+        is_sent = not is_new and was_sent(connection, "reminder", key, unit)
+    return "already-sent" if is_sent else "queued"
+
+
+def _reminder_lines(read: ReadSnapshot, cycle: str, unit: str, log_time: datetime) -> list[Item]:
+    steps = read_progress_board(read, cycle, log_time).due_steps_of(unit)
+    return [_deadline_mail_line(read, cycle, step, local_day(log_time)) for step in steps]
+
+
+def still_owed(
+    read: ReadSnapshot, kind: MailKind, letter: Letter, log_time: datetime
+) -> Letter | None:
+    """Return a queued reminder or digest with only the steps that are still owed, or ``None`` if none is."""
+    unit, links = letter.recipient, {item.link for item in letter.items}
+    named = {linked_task(link)[0] for link in links}
+    cycles = [one.cycle for one in running_cycles(read) if one.cycle in named]
+    if kind == "reminder":
+        lines = (item for cycle in cycles for item in _reminder_lines(read, cycle, unit, log_time))
+        owed = tuple(item for item in lines if item.link in links)
+        return letter.model_copy(update={"items": owed}) if owed else None
+    steps = [
+        (item, is_overdue)
+        for cycle in cycles
+        for owner, item, is_overdue in _digest_lines(read, cycle, log_time)
+        if owner == unit and item.link in links
+    ]
+    if not steps:
+        return None
+    items, overdue = [item for item, _ in steps], sum(is_late for _, is_late in steps)
+    return digest_letter(unit, letter.recipient_name, local_day(log_time), items, overdue)
 
 
 def _responsible_units(

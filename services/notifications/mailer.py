@@ -9,7 +9,7 @@ import structlog
 
 from services.common.failing_items import FailingItems
 from services.notifications.cluster_roles import running_cycles
-from services.notifications.deadlines import is_digest_due, write_digests
+from services.notifications.deadlines import is_digest_due, still_owed, write_digests
 from services.notifications.news import ready_subjects, waiting_subjects, write_news
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projections.log.entries import last_arrival_time
@@ -17,6 +17,8 @@ from services.reporting.queries.registry.unit_queries import units_ended_by
 from thidua.clock import local_day
 from thidua.deciding.registry import Frame
 lazy from services.archive.event_source import EventSource
+lazy from services.notifications.letters import Letter
+lazy from services.notifications.outbox import MailKind
 lazy from services.notifications.store import Store
 
 log = structlog.get_logger(__name__)
@@ -51,6 +53,13 @@ class Mailer:
         """Return the units that have been dissolved, merged or split by now. Whoever reads their mail is no longer a member."""
         with read_snapshot(self.source.engine) as read:
             return set(units_ended_by(read, local_day(self.log_time(read, now))))
+
+    def recheck(self, kind: MailKind, letter: Letter, now: datetime) -> Letter | None:
+        """Return a queued mail as it should be sent *now*, or ``None`` if it asks only for what is no longer owed."""
+        if kind not in {"reminder", "digest"}:
+            return letter
+        with self.reading() as read:
+            return still_owed(read, kind, letter, self.log_time(read, now))
 
     def write_due_mails(self, now: datetime) -> None:
         """Queue the mails about events that have been held back long enough, and today's deadline mails if they are due."""

@@ -4,11 +4,11 @@ from collections.abc import Callable
 from typing import Final
 
 from services.notifications.rules import linked_task
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
-from services.reporting.projections.year.cycles import find_cycle, has_registered, was_opened_by
+from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.year.cycles import find_cycle, was_opened_by
 from services.reporting.queries.awards.progress_queries import read_award_progress
 from services.reporting.queries.scoring.score_queries import read_unit_scores
+from services.reporting.queries.year.board import read_progress_board
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -25,14 +25,13 @@ def can_be_met(read: ReadSnapshot, link: str, entry: TimelineEntry, owner: str) 
 
 def _may_register(read: ReadSnapshot, cycle: str, entry: TimelineEntry, owner: str) -> bool:
     """Registration needs both the opened year and its regulation, so the later of the two asks for it."""
-    regulation = cycle_regulation(read, cycle)
-    if regulation is None or not was_opened_by(read, cycle, entry.position):
-        return False
     is_correction = entry.subject != cycle and entry.replaces is not None
-    if is_correction or has_registered(read, cycle, owner):
+    if is_correction or not was_opened_by(read, cycle, entry.position):
         return False
-    deadline = regulation.deadlines.registration
-    return deadline is None or snapshot_day(read) <= deadline.last_day
+    return any(
+        step.step == "registration" and owner in step.units and not step.overdue
+        for step in read_progress_board(read, cycle).next
+    )
 
 
 def _awaits_approval(read: ReadSnapshot, cycle: str, entry: TimelineEntry, owner: str) -> bool:

@@ -80,7 +80,7 @@ def enqueue(
     queued = 0
     for address in find_addresses(connection, owner=letter.recipient, is_subscribed=True, **only):
         statement = insert(mails).values(
-            id=sha256(f"{address.id} {kind} {key}".encode()).hexdigest()[:32],
+            id=_mail_id(address.id, kind, key),
             kind=kind,
             owner=address.owner,
             address_id=address.id,
@@ -90,6 +90,17 @@ def enqueue(
         )
         queued += connection.execute(statement.on_conflict_do_nothing()).rowcount
     return queued
+
+
+def was_sent(connection: Connection, kind: MailKind, key: str, owner: str) -> bool:
+    """Return whether the mail server has taken a queued mail for any of its recipient's addresses."""
+    ids = [_mail_id(one.id, kind, key) for one in find_addresses(connection, owner=owner)]
+    sent = select(mails.c.id).where(mails.c.id.in_(ids), mails.c.state == "sent")
+    return connection.scalar(sent.limit(1)) is not None
+
+
+def _mail_id(address_id: str, kind: MailKind, key: str) -> str:
+    return sha256(f"{address_id} {kind} {key}".encode()).hexdigest()[:32]
 
 
 def withhold_text(connection: Connection, position: int) -> None:
@@ -114,19 +125,29 @@ def retry_now(store: Store) -> int:
         return connection.execute(unsent.values(state="pending", retry_at=0)).rowcount
 
 
+class _NothingOwedError(Exception):
+    """Everything that a queued mail asks for was done while it waited."""
+
+
 @dataclass(frozen=True, slots=True)
 class Outbox:
-    """The sender of the queued mails. ``ended_units`` returns the codes of the units that no longer exist at a time."""
+    """
+    The sender of the queued mails.
+
+    ``ended_units`` returns the codes of the units that no longer exist at a time. ``recheck`` returns what is left
+    of a mail at the time of its sending.
+    """
 
     store: Store
     site: Site
     ended_units: Callable[[datetime], Collection[str]] = lambda _: ()
+    recheck: Callable[[MailKind, Letter, datetime], Letter | None] = lambda _kind, letter, _: letter
     _replies: dict[str, Future[None]] = field(default_factory=dict, init=False)
 
     def pending(self) -> list[Mail]:
         """Return all unsent mails, oldest first."""
         unsent = _pending_mails().where(mails.c.error.is_distinct_from(AWAITED))
-        return [self._render(row) for row in self.store.rows(unsent)]
+        return [self._render(row, _letter_of(row)) for row in self.store.rows(unsent)]
 
     def deliver(self, connect: Connect, now: datetime) -> bool:
         """
@@ -155,7 +176,7 @@ class Outbox:
                     if not (rows := self.store.rows(due.limit(1))):
                         break
                     is_at_suspect = rows[0].suspect_until is not None
-                    self._attempt(partial(self._send, send, rows[0]), rows[0], now)
+                    self._attempt(partial(self._send, send, rows[0], now), rows[0], now)
                     failures = 0
                     if rows[0].id in self._replies:
                         break
@@ -181,13 +202,20 @@ class Outbox:
         for mail_id in arrived:
             del self._replies[mail_id]
 
-    def _send(self, send: Callable[[Mail], None], row: Any) -> None:
-        send(self._render(row))
+    def _send(self, send: Callable[[Mail], None], row: Any, now: datetime) -> None:
+        letter = self.recheck(row.kind, _letter_of(row), now)
+        if letter is None:
+            raise _NothingOwedError
+        send(self._render(row, letter))
 
     def _attempt(self, send: Callable[[], None], row: Any, now: datetime) -> None:
         """Note how *send* ends for the mail in *row*. Raises ``SmtpUnavailableError``."""
         try:
             send()
+        except _NothingOwedError:
+            # It does not count as the day's reminder.
+            with self.store.writing() as connection:
+                connection.execute(delete(mails).where(mails.c.id == row.id))
         except ReplyAwaitedError as awaited:
             self._replies[row.id] = awaited.reply
             self._update(row, {"state": "pending", "error": AWAITED})
@@ -245,8 +273,7 @@ class Outbox:
                 its_address = update(addresses).where(addresses.c.id == row.address_id)
                 connection.execute(its_address.values(error=changes["error"]))
 
-    def _render(self, row: Any) -> Mail:
-        letter = Letter.model_validate_json(row.letter)
+    def _render(self, row: Any, letter: Letter) -> Mail:
         unsubscribe = f"{self.site.url}{UNSUBSCRIBE_PATH}/{row.token}"
         subject, body = (
             render_subject(letter, self.site),
@@ -265,6 +292,10 @@ class Outbox:
                 mails.c.state == "pending", is_old_digest | is_for_ended_unit
             )
             connection.execute(stale.values(state="cancelled", letter=None))
+
+
+def _letter_of(row: Any) -> Letter:
+    return Letter.model_validate_json(row.letter)
 
 
 def _is_past_retrying(row: Any, now: datetime) -> bool:

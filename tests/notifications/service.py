@@ -23,7 +23,7 @@ class Service:
         self.intake = Intake(self.store, log.source, lambda: self.now)
         self.intake.begin(log.archive.position)
         self.mailer = Mailer(self.store, log.source, QUIET, is_sandbox=False)
-        self.outbox = Outbox(self.store, Site(SITE), self.mailer.ended_units)
+        self.outbox = Outbox(self.store, Site(SITE), self.mailer.ended_units, self.mailer.recheck)
 
     def close(self):
         self.store.close()

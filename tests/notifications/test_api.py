@@ -17,6 +17,7 @@ from tests.notifications.receivers import SENDER
 from tests.notifications.service import SITE
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, unit
 from tests.support.clock import real_now, unix_time
+from tests.support.story import local
 from thidua.client.evidence import RequestStatement, say
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
@@ -160,20 +161,19 @@ async def test_a_mistyped_address_is_erased_from_the_disk_with_its_unsent_mail(s
 
 
 async def test_a_reminder_goes_out_once_a_day_and_its_link_unsubscribes(service, site):
-    assert [await site.remind("LCH", "HGI") for _ in range(2)] == ["queued", "already-sent"]
+    service.now = local("2020-10-25 06:00")
+    assert [await site.remind("LCH", "HGI") for _ in range(2)] == ["queued", "queued"]
     assert "Đề nghị sớm hoàn thành" in (await site.client.get("/thu-bao/xem-thu")).text
     [mail] = service.deliver()
     assert "Báo cáo năm: hạn cuối ngày 30/10/2020 (còn 5 ngày)" in mail.body
+    assert await site.remind("LCH", "HGI") == "already-sent"
     for kid, code, cycle in (
         ("HGI", "SLA", CYCLE),
         ("DBN", "HGI", CYCLE),
         ("LCH", "HGI", "BVHTTDL/BGPB/2021"),
     ):
         assert await site.remind(kid, code, cycle) == "MAIL_FORBIDDEN"
-    assert [await site.remind(kid, "CBG") for kid in ("DBN", AUTHORITY)] == [
-        "queued",
-        "already-sent",
-    ]
+    assert [await site.remind(kid, "CBG") for kid in ("DBN", AUTHORITY)] == ["queued", "queued"]
     assert await site.remind(AUTHORITY, "KHAC") == "nothing-due"
 
     async def state_after(method, **form):
@@ -186,6 +186,25 @@ async def test_a_reminder_goes_out_once_a_day_and_its_link_unsubscribes(service,
     assert await state_after("POST", action="resume") == ["active"]
     assert await state_after("POST", action="erase") == []
     assert (await site.client.get(mail.unsubscribe_url)).status_code == 404
+
+
+async def test_a_reminder_that_waited_asks_only_for_what_is_still_owed(log, service, site):
+    service.now = local("2020-10-25 06:00")
+    assert await site.remind("LCH", "HGI") == "queued"
+    log.add(unit("HGI"), u.ReportSubmitted(unit="HGI", kind="yearly", summary="Báo cáo"))
+
+    [mail] = service.deliver()
+
+    assert "Tự chấm điểm" in mail.body
+    assert "Báo cáo năm" not in mail.body
+
+
+async def test_a_reminder_that_waited_is_dropped_once_nothing_is_owed(log, service, site):
+    service.now = local("2020-10-25 06:00")
+    assert await site.remind("LCH", "HGI") == "queued"
+    log.add(MINISTRY, u.CycleClosed())
+
+    assert service.deliver() == service.outbox.pending() == []
 
 
 async def test_no_event_is_passed_over_while_a_mail_setting_is_invalid(log, service, monkeypatch):

@@ -175,3 +175,20 @@ def test_no_stage_is_done_for_a_pledge_that_nobody_drafted(unused):
     board = progress("2020-12-01", steps=done("registration"), milestones={"ranking": RX})
     assert cycle_stages(board, {"ranking"}, unused)[0] == ("registration", "done")
     assert cycle_stages(board, {"ranking", "pledge-sent"})[0] == ("pledge", "done")
+
+
+def test_an_optional_step_is_owed_only_with_a_deadline_or_once_a_unit_has_begun():
+    def state(**records):
+        board = progress("2020-03-01", optional={"registration"}, **records)
+        return board.rows[0].cell("registration").state, pending(board, "registration")
+
+    assert state() == ("not-needed", [])
+    assert state(deadlines=Deadlines(registration=by(3, 10))) == ("open", [(True, False)])
+    assert state(steps={("BB", "registration"): {"rx": RX}}) == ("open", [(True, False)])
+
+
+@pytest.mark.parametrize(("costly", "state"), [((), "not-needed"), ({("AA", "report")}, "missed")])
+def test_a_missing_report_that_cost_points_stays_missed_after_the_ranking(costly, state):
+    board = progress("2020-12-01", milestones={"ranking": RX, "scoring-closed": RX}, costly=costly)
+    assert board.rows[0].cell("report").state == state
+    assert pending(board, "report") == []

@@ -1,7 +1,7 @@
 """
 The definition of done, due and overdue for a cycle, as pure functions of read-model rows and a date.
 
-The home screens, the public board and the API all use it, so they cannot disagree.
+The desks, the board, a unit's page, the API, calendars, mail and the export all use it, and add no rule of their own.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -33,7 +33,7 @@ STEPS: Final = (
 """The steps that each unit completes during a year, in order."""
 PERIOD_REPORT: Final = "period-report"
 TARGET_RESULTS: Final = "target-results"
-_SCORED_STEPS: Final = frozenset({"half-year-report", "report", "self-score"})
+_REPORT_STEPS: Final = frozenset({"half-year-report", "report", PERIOD_REPORT})
 OUTSTANDING: Final = frozenset({"open", "missed"})
 REMINDER_PERIOD: Final = timedelta(days=14)
 """A step is due from this long before its deadline; earlier reminders would be ignored."""
@@ -79,6 +79,11 @@ class Cell:
         if self.state == "missed" or self.empty:
             return self.due
         return self.state == "open"
+
+    @property
+    def is_unsent(self) -> bool:
+        """Whether the unit owed the step, left it out, and can no longer make it up."""
+        return self.state == "missed" and not self.due and self.step != "dossier"
 
     @property
     def report_days_late(self) -> int | None:
@@ -146,7 +151,8 @@ class Board:
     A cycle's progress board on a given day: each unit's steps, and the outstanding steps by urgency.
 
     ``days_late`` lists the milestones that the cluster reached after their deadline. ``extensions`` lists the
-    deadlines that the authority has extended for this cycle.
+    deadlines that the authority has extended for this cycle. ``unused`` lists the steps that the cluster does not
+    use this year, and ``idle`` all those that nobody is asked to do today.
     """
 
     cycle: str
@@ -155,6 +161,8 @@ class Board:
     next: list[PendingStep]
     days_late: dict[str, int] = field(default_factory=dict)
     extensions: list[Extension] = field(default_factory=list)
+    unused: list[str] = field(default_factory=list)
+    idle: list[str] = field(default_factory=list)
 
     def headings(self) -> list[Cell]:
         """Return a cell for each step and period that has the cluster's deadline, which a new member or a returned dossier may lack."""
@@ -218,6 +226,11 @@ class CycleRecords:
     """The first day of each unit that joined during the year."""
     needs_registration: bool = False
     """Whether such a unit must register even if the deadline has passed."""
+    optional: Collection[str] = ()
+    """The steps that no rule asks for. A deadline, or a unit that begins one, still makes it everybody's."""
+    costly: Collection[tuple[str, str]] = ()
+    """The unit and step of each report whose absence costs points."""
+    has_regulation: bool = True
 
     @property
     def proposed(self) -> set[str]:
@@ -229,11 +242,16 @@ class CycleRecords:
         """Whether the year is ranked or closed, so that it no longer waits for optional steps."""
         return self.is_closed or "ranking" in self.milestones
 
-    def accepts(self, step: str) -> bool:
-        """Return whether a unit's step can still be sent. Those on which points depend end with the scoring."""
+    def awaits(self, step: str) -> bool:
+        """Return whether the year still waits for a unit's step. Only the dossier matters once scoring is closed."""
         if self.is_closed:
             return False
-        return step not in _SCORED_STEPS or "scoring-closed" not in self.milestones
+        return step == "dossier" or "scoring-closed" not in self.milestones
+
+    def has_any(self, cell: Cell) -> bool:
+        """Return whether any unit has done a cell's step."""
+        done = self.period_reports if cell.period else self.steps
+        return any(name == (cell.period or cell.step) for _, name in done)
 
     def month_start(self, months: int) -> date:
         """Return the day that lies a number of months after the start of the cluster's year."""
@@ -279,21 +297,23 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
             for code, schedule in periods.items()
         ]
         cells, reports = (
-            [
-                _waive_if_needless(
-                    records, _until_leaving(records, unit, _since_joining(records, unit, cell))
-                )
-                for cell in each
-            ]
+            [_until_leaving(records, unit, _since_joining(records, unit, cell)) for cell in each]
             for each in (cells, reports)
         )
         awaited = _awaited_results(records, unit, schedules)
         rows.append(BoardRow(unit, unit in records.suspended, cells, reports, awaited))
+    unused = _unused_steps(records, rows)
+    rows = [_as_owed(records, row, unused) for row in rows]
+    idle = [
+        step
+        for step in (*STEPS, PERIOD_REPORT)
+        if step in unused or not records.awaits(step) or _awaits_regulation(records, step)
+    ]
     pending = [
-        *(step for step in _pending_unit_steps(rows) if records.accepts(step.step)),
+        *(step for step in _pending_unit_steps(rows) if step.step not in idle),
         *_pending_results(rows),
         *_pending_shortcomings(records, today),
-        *_pending_cluster_steps(records, schedules),
+        *_pending_cluster_steps(records, schedules, unused),
     ]
     return Board(
         records.cycle,
@@ -302,6 +322,8 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
         sorted(pending, key=lambda step: (step.until is None, step.until or "")),
         dict(_late_milestones(records, schedules)),
         list(records.extensions),
+        unused,
+        idle,
     )
 
 
@@ -376,7 +398,7 @@ def _build_unit_step_cell(
     if step == "dossier":
         return _with_dossier_progress(records, unit, cell)
     if row is not None and row.get("empty"):
-        is_replaceable = records.accepts(step) and unit not in records.former
+        is_replaceable = records.awaits(step) and unit not in records.former
         return replace(cell, empty=True, due=is_replaceable)
     if row is not None:
         return cell
@@ -444,20 +466,48 @@ def _until_leaving(records: CycleRecords, unit: str, cell: Cell) -> Cell:
     if cell.step == "dossier" and unit in records.proposed:
         return cell
     after_leaving = cell.until is None or last_day.isoformat() < cell.until
+    if cell.step in _REPORT_STEPS and not after_leaving:
+        return replace(cell, state="missed", due=False)
     return replace(cell, state="not-needed", due=False, after_leaving=after_leaving)
 
 
-def _waive_if_needless(records: CycleRecords, cell: Cell) -> Cell:
-    """Waive an outstanding step if the year is settled and no rule asks for the step."""
+def _unused_steps(records: CycleRecords, rows: Sequence[BoardRow]) -> list[str]:
+    """Return the optional steps without a deadline or a beginning, and the reports without which a year was ranked."""
+    cells = [cell for row in rows for cell in (*row.cells, *row.periods)]
+    begun = {step for _, step in records.steps} | {PERIOD_REPORT for _ in records.period_reports}
+    unused = set(records.optional) - {cell.step for cell in cells if cell.until}
+    if "ranking" in records.milestones:
+        unused |= _REPORT_STEPS
+    unused -= begun | {step for _, step in records.costly}
+    return [step for step in (*STEPS, PERIOD_REPORT) if step in unused]
+
+
+def _awaits_regulation(records: CycleRecords, step: str) -> bool:
+    """A registration names the regulation's titles."""
+    return step == "registration" and not records.has_regulation
+
+
+def _as_owed(records: CycleRecords, row: BoardRow, unused: Collection[str]) -> BoardRow:
+    """Return a row without the steps that nobody owes. Those for which the year no longer waits are missed."""
+
+    def as_owed(cell: Cell) -> Cell:
+        if cell.state not in OUTSTANDING or cell.step == "dossier":
+            return cell
+        if cell.step in unused or (records.is_settled and not _was_asked(records, row.unit, cell)):
+            return replace(cell, state="not-needed", due=False)
+        if not records.awaits(cell.step):
+            return replace(cell, state="missed", due=False)
+        return replace(cell, due=False) if _awaits_regulation(records, cell.step) else cell
+
+    return replace(row, cells=[*map(as_owed, row.cells)], periods=[*map(as_owed, row.periods)])
+
+
+def _was_asked(records: CycleRecords, unit: str, cell: Cell) -> bool:
+    """Return whether a settled year asked a unit for a step."""
+    if cell.step in records.required or (unit, cell.step) in records.costly:
+        return True
     # A ranked year in which no unit has the step was entered without it, so its deadline shows no lateness.
-    is_optional = (
-        records.is_settled
-        and cell.step not in records.required
-        and (cell.until is None or all(step != cell.step for _, step in records.steps))
-    )
-    if cell.state in OUTSTANDING and cell.step != "dossier" and is_optional:
-        return replace(cell, state="not-needed", due=False)
-    return cell
+    return records.has_any(cell) and (cell.until is not None or cell.step == "report")
 
 
 def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _StepSchedule) -> bool:
@@ -467,7 +517,8 @@ def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _Step
         case "cross-check":
             return "ranking" in records.milestones
         case "half-year-report":
-            return schedule.deadline is None and (unit, "report") in records.steps
+            is_asked = schedule.deadline is not None or (unit, step) in records.costly
+            return not is_asked and (unit, "report") in records.steps
         case _:
             return False
 
@@ -552,7 +603,7 @@ def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[Pendin
 
 
 def _pending_cluster_steps(
-    records: CycleRecords, schedules: Mapping[str, _StepSchedule]
+    records: CycleRecords, schedules: Mapping[str, _StepSchedule], unused: Collection[str]
 ) -> Iterator[PendingStep]:
     if records.is_closed:
         # A closed year accepts neither step.
@@ -562,7 +613,8 @@ def _pending_cluster_steps(
         is_continued = step == "pledge-sent" and "pledge-continued" in records.milestones
         schedule = schedules[step]
         # Without a deadline, sending the pledge is no longer expected once the year is settled.
-        is_waived = step == "pledge-sent" and not schedule.deadline and records.is_settled
+        is_needless = records.is_settled or "pledge" in unused
+        is_waived = step == "pledge-sent" and not schedule.deadline and is_needless
         if step not in records.milestones and not is_continued and not is_waived:
             yield PendingStep(step, schedule.until, [], schedule.is_overdue, schedule.is_due)
 

@@ -59,13 +59,11 @@ def _stages_in_use(unused: Collection[str]) -> dict[str, _StageDefinition]:
     }
 
 
-def read_stages(
-    read: ReadSnapshot, board: Board, unused: Collection[str], *, closed: bool = False
-) -> list[Stage]:
+def read_stages(read: ReadSnapshot, board: Board, *, closed: bool = False) -> list[Stage]:
     """Return the stages of a board's year on the board's day."""
     early = read_seasons(read, board.cycle).early_steps(date.fromisoformat(board.today))
     reached = reached_milestones(read, board.cycle)
-    return cycle_stages(board, reached, unused, early=early, closed=closed)
+    return cycle_stages(board, reached, board.unused, early=early, closed=closed)
 
 
 def cycle_stages(
@@ -87,7 +85,9 @@ def cycle_stages(
     past: list[_State] = []
     for index, (code, stage) in enumerate(stages.items()):
         cells = [row.cell(step) for row in board.rows for step in stage.steps if step not in unused]
-        is_settled = bool(cells) and not any(cell.state in OUTSTANDING for cell in cells)
+        is_settled = bool(cells) and all(
+            cell.state not in OUTSTANDING or cell.is_unsent for cell in cells
+        )
         is_reached = any(name in milestones for name in stage.ended_by)
         is_passed = code == "pledge" and "ranking" in milestones
         has_ended = is_reached or (is_settled and (is_passed or code in _ENDED_BY_UNITS))

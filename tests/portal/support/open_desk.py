@@ -193,15 +193,16 @@ class OpenDesk(Served):
 
     def publish_event(self, data: EventData, at: datetime | None = None) -> None:
         """Publish a registry event with the root key, now or at the sandbox time *at*."""
+        authority = self.founding.root_kid.partition("/")[0]
         root = Publisher(
             self.founding.origin,
-            f"/authorities/{AUTHORITY}",
+            f"/authorities/{authority}",
             self.founding.root_kid,
             self.founding.root,
         )
         root.heads["units"] = self.door.head(root.kid, "units")
         fields = data.model_dump(mode="json", exclude_none=True)
-        jws = root.sign(data.TYPE, AUTHORITY, fields, time=at)
+        jws = root.sign(data.TYPE, authority, fields, time=at)
         status, document = self._judged(jws)
         assert status == HTTPStatus.OK, document
 

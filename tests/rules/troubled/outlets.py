@@ -145,7 +145,9 @@ class Outlets(ExitStack):
         self._log.catch_up()
         self._intake.catch_up()
         self._mailer.write_due_mails(now)
-        outbox = Outbox(self._store, Site("http://site"), self._mailer.ended_units)
+        outbox = Outbox(
+            self._store, Site("http://site"), self._mailer.ended_units, self._mailer.recheck
+        )
         sent = []
         while outbox.deliver(lambda: nullcontext(sent.append), now):
             pass

@@ -68,7 +68,7 @@ class _CycleCalendarBuilder:
             is_others = cell.step == "cross-check" or (
                 cell.step == "dossier" and not (is_done or cell.due)
             )
-            if cell.until is None or cell.state == "not-needed" or is_others:
+            if cell.until is None or cell.state == "not-needed" or cell.is_unsent or is_others:
                 continue
             name = (
                 words.terms.period(cell.period) if cell.period else words.label("step", cell.step)

@@ -19,7 +19,6 @@ from services.reporting.queries.authority_work import count_pending_authority_ta
 from services.reporting.queries.officers.seat_sentences import Vacancy, vacancies
 from services.reporting.queries.officers.seats import read_seats
 from services.reporting.queries.stages import read_stages
-from services.reporting.queries.unused_steps import unused_steps
 from services.reporting.queries.year.board import read_progress_boards
 from thidua.clock import local_day
 from thidua.contracts.base import next_year
@@ -255,7 +254,7 @@ def _add_progress_to_rows(
     preload_officers(request.read, [row.cycle for row in rows])
     results = []
     for row, board in zip(rows, found, strict=True):
-        stages = read_stages(request.read, board, unused_steps(request.read, board))
+        stages = read_stages(request.read, board)
         current = next((stage.code for stage in stages if stage.state in {"now", "ahead"}), None)
         extensions = _awaited_extensions(request, board)
         vacant = _awaited_vacancies(request, row.cycle) if row.is_open else []

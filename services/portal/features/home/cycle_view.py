@@ -26,6 +26,7 @@ from services.portal.features.scoring.protests import (
 )
 from services.portal.features.year.step_tasks import (
     STEP_OF_EVENT,
+    is_needless,
     task_for_step,
     with_due_steps_required,
 )
@@ -35,12 +36,11 @@ from services.reporting.projections.recording.records import (
     find_recorders_for_unit,
     read_paper_records,
 )
-from services.reporting.projections.rulebook.rules import cycle_regulation, is_registration_required
+from services.reporting.projections.rulebook.rules import is_registration_required
 from services.reporting.projections.scoring.ranking import Ranking, find_ranking
 from services.reporting.projections.year.cycles import Cycle, find_cycle
 from services.reporting.queries.officers.seat_sentences import Vacancy, vacancies
 from services.reporting.queries.progress import (
-    OUTSTANDING,
     REMINDER_PERIOD,
     Board,
     BoardRow,
@@ -55,7 +55,6 @@ from services.reporting.queries.scoring.score_queries import (
 from services.reporting.queries.scoring.self_scores import SelfScore, read_self_scores
 from services.reporting.queries.seasons import Seasons, read_seasons
 from services.reporting.queries.stages import Stage, read_stages
-from services.reporting.queries.unused_steps import is_unsent_report, unused_steps
 from services.reporting.queries.year.board import reached_milestones, read_progress_board
 from services.units import queries as units
 from thidua.clock import local_day
@@ -88,8 +87,6 @@ _TOPICS_OF_TAB: Final = {
     "/van-ban": ("evidence",),
 }
 """The topics of event types whose tasks are listed under each tab's name. Other topics go under Progress."""
-_SCORED_STEPS: Final = ("half-year-report", "report", "self-score")
-"""The steps that are refused while scoring is closed, so that a reminder would be in vain."""
 _HALL_EVENTS: Final = (
     b.ConferenceOpened,
     b.AttendanceRecorded,
@@ -152,19 +149,8 @@ class CycleView:
     def stages(self) -> list[Stage]:
         """The stages of the cluster's year, each with its status."""
         return read_stages(
-            self.request.read,
-            self.progress_board,
-            self.unused_steps,
-            closed=bool(self.cycle_row.closed),
+            self.request.read, self.progress_board, closed=bool(self.cycle_row.closed)
         )
-
-    @cached_property
-    def unused_steps(self) -> frozenset[str]:
-        """The steps that the cluster does not use this year."""
-        unused = unused_steps(self.request.read, self.progress_board)
-        if self.needs_registration:
-            return unused - {"registration"}
-        return unused
 
     @property
     def titles_need_registration(self) -> bool:
@@ -176,27 +162,10 @@ class CycleView:
         """Whether a member that does not register may lose its eligibility or its cross-check."""
         return units.needs_registration(self.request.ledger.units, self.cycle, self.request.now)
 
-    @cached_property
-    def _idle_steps(self) -> frozenset[str]:
-        """The steps that nobody is asked to do: those that are unused or can no longer matter."""
-        if self.is_ranked:
-            return self.unused_steps.union(STEP_OF_EVENT.values(), _SCORED_STEPS)
-        if cycle_regulation(self.request.read, self.cycle) is None:
-            # A registration names the regulation's titles.
-            return self.unused_steps | {"registration"}
-        return self.unused_steps
-
     @property
     def is_ranked(self) -> bool:
         """Whether scoring is closed."""
         return "ranking" in self.milestones and self.reopened_ranking is None
-
-    def is_unsent_report(self, cell: Cell) -> bool:
-        """Return whether a cell is that of a report that never came and is no longer awaited."""
-        is_over = bool(self.cycle_row.closed) and cell.state in OUTSTANDING and not cell.position
-        return is_unsent_report(
-            replace(cell, state="not-needed") if is_over else cell, self.unused_steps
-        )
 
     @cached_property
     def own_progress_row(self) -> BoardRow | None:
@@ -365,10 +334,10 @@ class CycleView:
 
     def _is_idle(self, task: Task, chores: Container[Chore | None]) -> bool:
         row = self.own_progress_row
-        if row and isinstance(task.offer.data, u.PeriodReportedV2):
-            period = task.offer.data.period
-            return any(cell.period == period and cell.state == "not-needed" for cell in row.periods)
-        return STEP_OF_EVENT.get(task.event_name) in self._idle_steps or chore_of(task) in chores
+        if row and is_needless(task, row):
+            return True
+        is_idle = STEP_OF_EVENT.get(task.event_name) in self.progress_board.idle
+        return is_idle or chore_of(task) in chores
 
     @property
     def required_tasks(self) -> list[Task]:
@@ -427,7 +396,7 @@ class CycleView:
 
     def task_for_own_step(self, cell: Cell) -> Task | None:
         """Return the task with which the user completes a step of the year, such as its yearly report."""
-        is_idle = cell.step in self._idle_steps
+        is_idle = cell.step in self.progress_board.idle
         return None if is_idle else task_for_step(self.tasks, self.request.code, cell)
 
     def correction_path(self, cell: Cell) -> str:
@@ -440,14 +409,11 @@ class CycleView:
     @cached_property
     def due_steps(self) -> list[PendingStep]:
         """The steps of the year that are due or overdue; empty unless the year is open."""
-        return self._awaited(step for step in self.progress_board.next if step.due)
-
-    def _awaited(self, steps: Iterable[PendingStep]) -> list[PendingStep]:
-        return [step for step in steps if self.is_running and step.step not in self._idle_steps]
+        return [step for step in self.progress_board.next if step.due and self.is_running]
 
     def due_steps_for_unit(self, unit: str) -> list[PendingStep]:
         """Return the due steps that a unit should be reminded of; empty unless the year is open."""
-        return self._awaited(self.progress_board.due_steps_of(unit))
+        return self.progress_board.due_steps_of(unit) if self.is_running else []
 
     def days_overdue(self, until: str) -> int:
         """Return the number of days from the deadline *until* to today."""

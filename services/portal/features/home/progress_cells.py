@@ -57,7 +57,7 @@ class ProgressCells:
     def outstanding_tag(self, cell: Cell) -> str:
         """Return the label of a step that is not done, or a dash if it is not due."""
         view, t = self._view, self._t
-        if view.is_unsent_report(cell):
+        if cell.is_unsent:
             return tag(t("Không nộp", "Not sent"), "warning")
         if not view.is_running or cell.state == "not-needed":
             return NOTHING

@@ -1,6 +1,5 @@
 """The routes of a cycle's progress, as a whole and for each unit."""
 
-from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
@@ -43,7 +42,6 @@ from services.reporting.queries.scoring.score_queries import (
 )
 from services.reporting.queries.scoring.total_parts import parts_beside_reasons
 from services.reporting.queries.stages import read_stages
-from services.reporting.queries.unused_steps import is_unsent_report, unused_steps
 from services.reporting.queries.voting.ballot_queries import list_ballots
 from services.reporting.queries.year.board import read_progress_board
 from services.reporting.queries.year.milestones import Milestone, list_milestones
@@ -85,17 +83,13 @@ def _pages(site: Site, language: str) -> APIRouter:
     def board_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             of_units, passed = read_progress_board(read, cycle), list_milestones(read, cycle)
-            year, unused = find_cycle(read, cycle), unused_steps(read, of_units)
+            year = find_cycle(read, cycle)
             return {
-                "unused": unused,
-                "is_unsent": partial(is_unsent_report, unused=unused),
                 "board": of_units,
                 "outstanding_steps": outstanding_steps,
                 "late_reports": late_reports,
                 "milestones": passed,
-                "year_stages": read_stages(
-                    read, of_units, unused, closed=bool(year and year.closed)
-                ),
+                "year_stages": read_stages(read, of_units, closed=bool(year and year.closed)),
                 "ballots": list_ballots(read, cycle),
                 "awards": read_awards(read, cycle).with_approved,
                 "officers": read_officers(read, cycle),

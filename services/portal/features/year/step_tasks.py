@@ -50,6 +50,15 @@ def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | 
     return None
 
 
+def is_needless(task: Task, row: BoardRow) -> bool:
+    """Return whether a task would complete a step that its unit does not owe, although the judges go on offering it."""
+    return any(
+        task_for_step([task], row.unit, cell)
+        for cell in (*row.cells, *row.periods)
+        if cell.step != "dossier" and (cell.state == "not-needed" or cell.is_unsent)
+    )
+
+
 def task_for_results(cycle_tasks: Iterable[Task], row: BoardRow) -> Task | None:
     """Return the task of a unit's first awaited result, whose page also has the others."""
     for task in cycle_tasks:

@@ -7,8 +7,6 @@ from services.portal.core.desk.tasks import available_tasks, publisher_source_ur
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Question
 from services.portal.features.year.step_tasks import STEP_EVENTS, STEP_OF_EVENT, task_for_step
-from services.reporting.queries.progress import OUTSTANDING
-from services.reporting.queries.unused_steps import unused_steps
 from services.reporting.queries.year.board import read_progress_board
 from services.reporting.queries.year.milestones import list_milestones
 from thidua.contracts.subject import parse_subject
@@ -41,7 +39,6 @@ def unfinished_work(desk_request: DeskRequest, cycle: str) -> dict[str, list[str
     subject = parse_subject(cycle)
     progress, word = read_progress_board(desk_request.read, cycle), desk_request.formatter.label
     reached = {item.milestone for item in list_milestones(desk_request.read, cycle)}
-    unused = unused_steps(desk_request.read, progress)
     work = {
         subject.authority: [
             word("milestone", name) for name in ("award", "notified") if name not in reached
@@ -64,7 +61,7 @@ def unfinished_work(desk_request: DeskRequest, cycle: str) -> dict[str, list[str
         needless = [
             task_for_step(of_year, code, cell)
             for cell in cells
-            if cell.state == "not-needed" or cell.step in unused
+            if cell.state == "not-needed" or cell.is_unsent
         ]
         titles = [
             task_title(item, desk_request.display_names(item))
@@ -72,13 +69,12 @@ def unfinished_work(desk_request: DeskRequest, cycle: str) -> dict[str, list[str
             if item.offer.is_required
             and item.event_name != CycleClosed.word()
             and item not in needless
-            and STEP_OF_EVENT.get(item.event_name) not in unused
+            and STEP_OF_EVENT.get(item.event_name) not in progress.idle
         ]
         titles += (
             word("step", cell.step)
             for cell in cells
-            if cell.state in OUTSTANDING
-            and cell.step not in unused
+            if cell.is_awaited
             and task_for_step(of_year, code, cell) is None
             and (cell.step != "dossier" or cell.due)
         )

@@ -44,6 +44,7 @@ from services.reporting.queries.registry.members import (
 from services.reporting.queries.registry.unit_queries import get_name_lookup
 from services.reporting.queries.reports.report_queries import submitted_reports
 from services.reporting.queries.year.audiences import list_participants
+from services.reporting.queries.year.expected_steps import costly_reports, optional_steps
 from thidua.clock import local_day
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
@@ -73,6 +74,7 @@ def read_progress_boards(
         reports, signed_papers, pledges, target_results, conferences,
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
+    read.preload(milestones, "cycle", [Frame(cycle).before for cycle in cycles])
     preload_award_progress(read, cycles)
     _preload_earlier_answers(read, cycles)
     clusters = [cycle.split("/")[1] for cycle in cycles]
@@ -129,7 +131,7 @@ def _load_cycle_records(read: ReadSnapshot, cycle: str, today: date) -> CycleRec
     reached = reached_milestones(read, cycle)
     is_closed = any(row["closed"] for row in read.rows(cycle_rows, cycle=cycle))
     joined = read_joining_days(read, cycle)
-    book = find_rulebook(read, cycle) if joined or is_closed or "ranking" in reached else None
+    book = find_rulebook(read, cycle)
     return CycleRecords(
         cycle,
         members=get_name_lookup(read).sort_as_listed(codes, cycle),
@@ -164,6 +166,9 @@ def _load_cycle_records(read: ReadSnapshot, cycle: str, today: date) -> CycleRec
         results=reported_values(read, cycle).keys(),
         joined=joined,
         needs_registration=bool(joined) and is_registration_required(read, cycle),
+        optional=optional_steps(read, cycle, book.rules, rules, reached) if book and rules else (),
+        costly=costly_reports(book.rules.scoring, codes) if book else (),
+        has_regulation=rules is not None,
     )
 
 

@@ -132,6 +132,9 @@ def test_the_chair_is_not_told_that_all_is_done_while_something_is_due_or_empty(
         july = datetime(2020, 7, 1, 9, tzinfo=LOCAL)
         desk.comes(july)
         desk.decides(u.ReportSubmittedV3(unit="SLA", kind="yearly"), CYCLE, july, by="SLA")
+        # Without a deadline, the first half-year report makes it everybody's.
+        first = u.ReportSubmittedV3(unit="HGI", kind="half-year", summary="Sơ kết")
+        desk.decides(first, CYCLE, july, by="HGI")
         chair = screen(desk, f"{DESK}/LCH")
         assert ALL_DONE not in chair.text
         assert "Quá hạn 99 ngày" in chair.row("Điện Biên")

@@ -98,7 +98,7 @@ async def test_progress_omits_unused_steps_but_no_missing_report(office):
     assert len(page.xpath("//ol[@class='stages']/li")) == 4
     # No deadline asked for the half-year report.
     assert texts(page, "//tr[contains(th, 'BB')]/td")[0] == "–"
-    assert "Quá hạn" in texts(page, "//tr[contains(th, 'AA')]/td")[1]
+    assert texts(page, "//tr[contains(th, 'AA')]/td")[1] == "Không nộp"
     download = await office.client.get(f"/ban-lam-viec/{office.code}/nam/{CYCLE}?bang=tien-do.csv")
     assert "Đơn vị,Đăng ký,Ký giao ước,Báo cáo sáu tháng" in download.text
 

@@ -64,7 +64,7 @@ def test_an_address_is_corrected_gets_a_reminder_and_unsubscribes(tmp_path, new_
         expect(unit.get_by_role("table")).not_to_contain_text("nham@")
 
         remind.click()
-        expect(chair.locator("[data-queued]")).to_contain_text("đã được chuyển đi")
+        expect(chair.locator("[data-queued]")).to_contain_text("đang chờ gửi")
         unit.goto(desk.url("/thu-bao/xem-thu"))
         unit.get_by_role("link", name="den-viec").click()
         expect(unit.locator('.one-task [name="dang-ky/CBG/ngay"]')).to_be_visible()
