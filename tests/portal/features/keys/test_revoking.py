@@ -78,3 +78,36 @@ def test_confirming_a_colleague_offers_only_the_keys_of_others_with_their_tokens
 
     expect(page.locator("#outcome")).to_contain_text("Đã xác nhận")
     assert state(desk) == ("revoked", ["Thanh tra"])
+
+
+def test_a_token_that_is_issued_during_the_revocation_is_asked_about_afterwards(page, tmp_path):
+    authority = new_cluster(tmp_path)
+    clerk = secretary(authority, "van-thu")
+
+    def issue_token(name):
+        data = {"digest": read_token_digest(name), "name": name, "purpose": "program"}
+        clerk.send([{"type": u.ReadTokenIssued.TYPE, "subject": AUTHORITY, "data": data}])
+
+    def overtake(route):
+        issue_token("Phút chót")
+        route.continue_()
+
+    with authority.desk as desk:
+        desk.sit_down(page)
+        page.goto(desk.url("/ban-lam-viec/khoa/thu-hoi"))
+        page.get_by_label(CLERK).check()
+        page.get_by_label("chuyển công tác").check()
+        submit = page.locator("#revoke [type=submit]")
+        issue_token("Thanh tra")
+        submit.click()
+        page.get_by_role("group", name="Thanh tra").get_by_label("Giữ").check()
+        page.route("**/v1/events*", overtake, times=1)
+        submit.click()
+        expect(page.locator("#outcome")).to_contain_text("cấp thêm mã xem")
+        assert state(desk) == ("revoked", ["Thanh tra", "Phút chót"])
+
+        page.get_by_role("group", name="Phút chót").get_by_label("Chấm dứt").check()
+        submit.click()
+
+        expect(page.locator("#outcome")).to_contain_text("✓ Đã thu hồi")
+        assert state(desk) == ("revoked", ["Thanh tra"])

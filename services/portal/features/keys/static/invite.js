@@ -2,7 +2,7 @@
 
 import { newOneTimeKey } from "./invitation_link.js";
 import { addSlip } from "./invitation_slip.js";
-import { areTokensAnswered, endChosenTokens, showTokens } from "./issued_tokens.js";
+import { NEW_TOKENS, areTokensAnswered, endChosenTokens, readTokensAgain, showTokens, withNewTokens } from "./issued_tokens.js";
 import { showOwnKey } from "./key_here.js";
 import { checkCode, possession } from "./key_line.js";
 import { at, onSubmit, origin, registered, root, tell, time, words } from "./key_parts.js";
@@ -63,22 +63,32 @@ const keys = document.querySelector(".old-keys") === null ? [] : (await register
 for (const form of document.querySelectorAll("form[data-request]")) {
   const tokens = form.querySelector(".tokens");
   const boxOf = ({ kid }) => [...form.querySelectorAll("[name=replaced]:checked")].find((box) => box.value === kid);
-  form.addEventListener("change", ({ target }) => target.name === "replaced" && showTokens(tokens, keys.filter(boxOf)));
+  /** The revoked keys whose latest tokens await an answer. */
+  let unsettled = [];
+  const concerned = () => [...unsettled, ...keys.filter(boxOf)];
+  form.addEventListener("change", ({ target }) => target.name === "replaced" && showTokens(tokens, concerned()));
   onSubmit(form.id, async ({ heard }) => {
     const key = JSON.parse(form.dataset.request);
     const expected = (await checkCode({ ...key, origin })).replaceAll("-", "");
     if (heard.value.toUpperCase().replace(/[^A-Z]/g, "") !== expected) return tell("outcome", words.otherCode, true);
+    const replaced = concerned();
+    await readTokensAgain(replaced);
+    showTokens(tokens, replaced);
     if (!areTokensAnswered(tokens)) return undefined;
     const isComplete = await withOwnKey(words.inviter, async (publish) => {
       if (!form.dataset.registered) await publish("key-registered.v2", form.dataset.authority, key);
       form.dataset.registered = "yes";
-      for (const old of keys.filter(boxOf)) {
+      for (const old of replaced) {
         await endChosenTokens(tokens, old, publish);
+        if (unsettled.includes(old)) continue;
         await publish("key-revoked.v1", old.authority, { kid: old.kid, reason: `Được thay bằng khóa ${key.kid}` });
         boxOf(old).checked = false;
       }
     });
     if (!isComplete) return undefined;
+    unsettled = await withNewTokens(tokens, replaced);
+    showTokens(tokens, unsettled);
+    if (unsettled.length > 0) return tell("outcome", NEW_TOKENS, true);
     form.closest("[data-status]").remove();
     return tell("outcome", words.confirmed);
   });

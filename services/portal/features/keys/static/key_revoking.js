@@ -1,6 +1,6 @@
 /** Revocation of lost, copied or surrendered keys, by a key of their owner or by the authority. */
 
-import { areTokensAnswered, endChosenTokens, showTokens } from "./issued_tokens.js";
+import { NEW_TOKENS, areTokensAnswered, endChosenTokens, readTokensAgain, showTokens, withNewTokens } from "./issued_tokens.js";
 import { showOwnKey } from "./key_here.js";
 import { holderLabel, officeName, slugOf } from "./key_names.js";
 import { at, onSubmit, registered, root, tell, words } from "./key_parts.js";
@@ -16,6 +16,8 @@ const handedOver = new URLSearchParams(location.search).get("ban-giao")?.split("
 const rows = (await registered()).keys.filter(isActive).map(newRow);
 /** The user's own signing keys. */
 let own = [];
+/** The rows of revoked keys whose latest tokens await an answer. */
+let unsettled = [];
 
 function newRow(key) {
   const box = element("input", { type: "checkbox", value: key.kid, checked: handedOver.includes(key.kid) });
@@ -32,7 +34,8 @@ const isOwn = ({ kid }) => own.some((key) => key.kid === kid);
 const revokerOf = (key) => own.find(({ source }) => source === key.source) ?? own.find(({ source }) => source === `/authorities/${key.authority}`);
 const revocable = () => rows.filter(({ key, isRevoked }) => !isRevoked && revokerOf(key));
 
-const showTickedTokens = () => showTokens(at("tokens"), revocable().filter(({ box }) => box.checked).map(({ key }) => key));
+const tickedRows = () => [...unsettled, ...revocable().filter(({ box }) => box.checked)];
+const showTickedTokens = () => showTokens(at("tokens"), tickedRows().map(({ key }) => key));
 
 function offer({ open, held }) {
   const leaks = at("leaks").querySelector("a");
@@ -45,7 +48,7 @@ function offer({ open, held }) {
   }
   at("revocable").replaceChildren(...offered.map(({ label }) => label));
   at("search").parentElement.hidden = offered.length < LONG_LIST;
-  at("revoke").hidden = offered.length === 0;
+  at("revoke").hidden = offered.length === 0 && unsettled.length === 0;
   at("nobody").hidden = offered.length > 0;
   showTickedTokens();
 }
@@ -72,8 +75,11 @@ at("search").addEventListener("keydown", (event) => event.key === "Enter" && eve
 onSubmit("revoke", async ({ reason, since }) => {
   // A revoked key signs nothing more, so the user's own keys go last, in the order in which she got them.
   const place = ({ key }) => own.findIndex(({ kid }) => kid === key.kid);
-  const ticked = revocable().filter(({ box }) => box.checked).sort((first, second) => place(first) - place(second));
+  const ticked = tickedRows().sort((first, second) => place(first) - place(second));
   if (ticked.length === 0) return tell("outcome", words.noChoice, true);
+  const keys = ticked.map(({ key }) => key);
+  await readTokensAgain(keys);
+  showTickedTokens();
   if (!areTokensAnswered(at("tokens")) || !reason[0].reportValidity()) return undefined;
   if (ticked.some(({ key }) => isOwn(key)) && !confirm(words.ownQuestion)) return undefined;
   for (const row of ticked) {
@@ -81,15 +87,19 @@ onSubmit("revoke", async ({ reason, since }) => {
     const data = { kid, reason: reason.value, ...(since.value ? { suspect_from: since.value } : {}) };
     const isRevoked = await withOwnKey(revokerOf(row.key).source, async (publish) => {
       await endChosenTokens(at("tokens"), row.key, publish);
-      await publish("key-revoked.v1", authority, data);
+      if (!row.isRevoked) await publish("key-revoked.v1", authority, data);
     });
     if (!isRevoked) return undefined;
     row.isRevoked = true;
     row.label.remove();
   }
+  // Whoever has revoked a key of her own may be unable to read or to sign any more.
+  const late = keys.some(isOwn) ? [] : await withNewTokens(at("tokens"), keys);
+  unsettled = ticked.filter(({ key }) => late.includes(key));
   showTickedTokens();
   await refreshSignIn();
-  pointToAddresses(ticked.map(({ key }) => key));
+  pointToAddresses(keys);
+  if (unsettled.length > 0) return tell("outcome", NEW_TOKENS, true);
   return tell("outcome", `${words.done} ${ticked.map(({ key }) => holderLabel(key)).join("; ")}.`);
 });
 
