@@ -254,7 +254,11 @@ class YearEndState:
 
     @cached_property
     def meeting(self) -> Conference | None:
-        """The meeting of any kind that is in session, or else the latest. One for a by-election is gone the day after it closes."""
+        """
+        The meeting of any kind that is in session, or else the latest.
+
+        One for a by-election is gone the day after it closes, or as soon as a ranking awaits the year-end conference.
+        """
         held = self._cycle.conferences.values()
         in_session = [one for one in held if one.state == "open"]
         current = [
@@ -262,7 +266,10 @@ class YearEndState:
             for one in held
             if one.state != "closed"
             or one in self.year_end_meetings
-            or self._day_of(ConferenceClosed(conference=one.name)) == self._context.day
+            or (
+                self.ranking is None
+                and self._day_of(ConferenceClosed(conference=one.name)) == self._context.day
+            )
         ]
         return self._latest(in_session or current)
 

@@ -197,6 +197,7 @@ def open_year_end(year, chair, voter):
     chair.go("Triệu tập hội nghị")
     chair.look("december-tab")
     chair.go("Màn hình hội nghị")
+    expect(chair.page.locator("#stage")).to_have_text("Hội nghị chưa họp")
     assert f"Bầu Cụm trưởng {LAST_YEAR + 1}" in chair.agenda()
     assert f"Bầu Cụm trưởng {LAST_YEAR}" not in chair.agenda()
     chair.signs_step("Ký và khai mạc")

@@ -188,6 +188,16 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
                 "The elections on this tab are for next year. This year's vacant seat is filled on the conference's screen.",
             )
         )
+    if not approved and not session.is_by_election and year.invalid_cells:
+        first = year.invalid_cells[0]
+        tab = year.tab_of[first.key]
+        if tab != "hoi-nghi":
+            notes.append(
+                year.t(
+                    f"Hãy sửa ô “{first.label}” trước; bấm “Xem lại và ký” để đến ô đó.",
+                    f"Correct the cell “{first.label}” first; “Review and sign” leads to it.",
+                )
+            )
     if not approved and not session.is_by_election:
         notes.append(
             year.t(

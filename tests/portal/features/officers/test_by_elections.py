@@ -465,3 +465,38 @@ async def test_a_log_that_activates_version_11_during_a_vacancy_verifies(year):
     rejudged = Rejudging(JUDGES, origin=year.desk.founding.origin).run(entries)
     assert set(rejudged.versions) == {10, 11}
     assert year.desk.ledger.officers(CYCLE, year.today).units == ("BB", "CC")
+
+
+async def test_the_year_end_conference_has_its_own_screen_on_the_day_of_a_by_election(year):
+    year.end_term("chair", "AA")
+    meet(year)
+    vote(year, "CC")
+    year.send(b.ConferenceClosed(conference="hop"), "BB")
+    assert "đã bế mạc" in await hall.part(year.offices["CC"], "stage")
+
+    points = scores(**{unit: (50 + place, 30) for place, unit in enumerate(UNITS)})
+    await year.authority.sign(points | {"diem/ngay-chot": day("11/6")})
+
+    assert "chưa họp" in await hall.part(year.offices["CC"], "stage")
+    assert "conference-convened" in await hall.take(year.offices["CC"])
+
+
+async def test_a_vacancy_leads_first_to_its_election(year):
+    year.end_term("chair", "AA")
+
+    page = await year.page(f"/ban-lam-viec/{AUTHORITY}/dieu-hanh/{CYCLE}")
+
+    election, appointment = page.xpath(
+        "//p[contains(., 'bầu bổ sung')][a[contains(., 'Cử đơn vị')]]/a"
+    )
+    assert election.get("href").endswith(f"/nam/{CYCLE}/hoi-nghi")
+    assert "không qua bầu" in appointment.text
+
+
+async def test_an_absent_unit_is_offered_as_a_nominee_but_not_ticked(year):
+    year.end_term("chair", "AA")
+    meet(year, present=UNITS[:-1])
+
+    assert "Đơn vị GG" in await hall.shown(year.offices["BB"])
+    ticked = {name for name in await hall.form(year.offices["BB"]) if name.startswith("unit/")}
+    assert ticked == {f"unit/{unit}" for unit in UNITS[1:-1]}

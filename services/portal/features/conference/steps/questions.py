@@ -143,7 +143,12 @@ def _way_so_far(screen: Screen, item: AgendaItem) -> str:
 def _nominee_choice(screen: Screen, item: AgendaItem, vote: NextVote) -> _UnitChoice:
     about = item.question.about
     eligible = eligible_units(vote.candidates)
-    suggested = screen.state.suggested_nominees(item, vote)
+    draft = screen.state.latest_secret_draft(about)
+    # An absent unit may stand, but only because somebody has put it forward.
+    named = {*screen.state.nominees(about, item.for_year), *(draft.nominees if draft else ())}
+    suggested = (named | screen.conference.attending).intersection(
+        screen.state.suggested_nominees(item, vote)
+    )
     choice = _UnitChoice(screen, about, eligible, suggested, item.for_year)
     if vote.previous:
         # The rules fix the nominees of a further round.
