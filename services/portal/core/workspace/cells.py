@@ -84,6 +84,8 @@ class Cell:
     is_changed: bool = False
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
+    needs_tick: bool = True
+    """False if an assumed value only repeats what was typed or signed before, or states nothing."""
     assumption: str = ""
     """What the signer states by accepting an assumed value, if that needs a tick apart from its tab's."""
     deadline: Deadline | None = None

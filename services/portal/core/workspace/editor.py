@@ -336,6 +336,7 @@ class YearEditor:
         placeholder: str = "",
         is_required: bool = False,
         is_assumed: bool = False,
+        needs_tick: bool = True,
         assumption: str = "",
         needs_event: bool = True,
         is_prose: bool = False,
@@ -346,7 +347,7 @@ class YearEditor:
 
         A *suggested* value, such as last year's, counts as a change unless the draft has another. *default* is
         the text that is recorded for a blank. The review has both confirmed, as it does a cell that
-        *is_assumed*. With *is_required*, a recorded value cannot be emptied.
+        *is_assumed*, unless *needs_tick* is false. With *is_required*, a recorded value cannot be emptied.
         """
         # A dumped event holds its numbers as text.
         recorded = Decimal(recorded) if kind == "number" and recorded is not None else recorded
@@ -369,6 +370,7 @@ class YearEditor:
             needs_event=needs_event,
             is_prose=is_prose,
             comparison=comparison,
+            needs_tick=needs_tick,
             assumption=assumption,
             measure=measure,
         )
@@ -460,6 +462,8 @@ class YearEditor:
                 followed_key=source.key if value == source.value else "",
                 placeholder=cell.display(format_value(kind, value)),
                 is_assumed=not is_recorded,
+                # Without a source's date, the act would bear today's.
+                needs_tick=kind == "day" and value is None,
                 changes_with_source=differs and (warns_if_locked or not lock_reason),
             )
         return self.declare(cell)

@@ -57,6 +57,7 @@ class PledgeText:
             t("Chủ đề", "Theme"),
             draft and draft.theme,
             default=f"Giao ước thi đua năm {name}",
+            needs_tick=False,
             is_prose=True,
         )
         self.text = self._cell(
@@ -66,6 +67,7 @@ class PledgeText:
             t("Nội dung", "Text"),
             draft and draft.text,
             default=TEXT_ON_PAPER,
+            needs_tick=False,
         )
         days = [cell.value for cell in signatures if cell.value]
         self._is_signed, recorded = bool(days), self._old and self._old.day

@@ -82,6 +82,7 @@ class _Report:
             lock_reason,
             recorded_item=old,
             default=PAPER_REPORT_SUMMARY if is_paper_only and not lock_reason else "",
+            needs_tick=False,
         )
         self.cells = [self.day, self.file, self.summary]
         self._awaits_content = self._is_own and "kind" in item and _awaits_content(year, unit, name)

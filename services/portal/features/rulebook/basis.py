@@ -56,6 +56,7 @@ class Basis:
             suggested=min(year.date_range[0], year.today)
             if self.is_starting and self.last_year
             else None,
+            needs_tick=False,
             is_required=True,
         )
         if self.is_starting:
@@ -73,7 +74,11 @@ class Basis:
         if day > last:
             day = first
         text = format_value("day", day)
-        return year.declare(replace(self.day, value=day, placeholder=text, is_assumed=True))
+        return year.declare(
+            replace(
+                self.day, value=day, placeholder=text, is_assumed=True, needs_tick=day != year.today
+            )
+        )
 
     def _suggested_document(self, year: YearEditor) -> str | None:
         """Return the document with which the year was opened, or else last year's."""

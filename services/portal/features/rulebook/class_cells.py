@@ -58,6 +58,7 @@ class ClassCells:
                 lock,
                 recorded_item=old,
                 suggested=suggested and suggested.name_vi,
+                needs_tick=False,
             )
             least = year.cell(
                 f"{key}/tu",
@@ -67,6 +68,7 @@ class ClassCells:
                 lock,
                 recorded_item=old,
                 suggested=suggested.least if suggested and name.value else None,
+                needs_tick=False,
             )
             self._rows.append((name, least))
 

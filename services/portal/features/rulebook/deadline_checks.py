@@ -1,10 +1,11 @@
-"""The checks for a regulation's new deadline that lies before its year, or that an extension overrides in a cluster."""
+"""The checks for a year without deadlines, and for a new deadline that lies before its year or that an extension overrides."""
 
 from collections.abc import Iterator
 from datetime import date
 
 from services.portal.core.signing.findings import Question
-from thidua.contracts.units import ClusterOrganised, RegulationIssuedV4
+from thidua.clock import local_day
+from thidua.contracts.units import ClusterOrganised, CycleOpened, RegulationIssuedV4
 from thidua.deciding.registry import Frame, cycle_date_range, regulation_in_force
 from thidua.text import display_date
 lazy from services.portal.core.desk.request_context import DeskRequest
@@ -15,6 +16,32 @@ lazy from services.portal.core.signing.review_checks import Rehearsed
 def check_extensions(rehearsed: Rehearsed) -> Iterator[Question]:
     for event, data in rehearsed.all_of(RegulationIssuedV4):
         yield from _kept_extensions(rehearsed.request, rehearsed.after, event.subject, data.year)
+
+
+def check_missing_deadlines(rehearsed: Rehearsed) -> Iterator[Question]:
+    """Ask before a year that is not over begins without any deadline, because only deadlines cause reminders."""
+    request, after = rehearsed.request, rehearsed.after
+    cycles = {event.subject for event, _ in rehearsed.new(CycleOpened)}
+    for event, data in rehearsed.new(RegulationIssuedV4):
+        registry = request.ledger.registry(event.subject)
+        subjects = (f"{event.subject}/{code}/{data.year}" for code in registry.clusters)
+        cycles.update(one for one in subjects if regulation_in_force(registry, Frame(one)) is None)
+    if any(_lacks_deadlines(after, cycle, local_day(request.now)) for cycle in cycles):
+        t = request.formatter.t
+        text = t(
+            "Năm thi đua chưa có thời hạn nào, nên sổ không tự nhắc đơn vị nào. Có thể ghi ở bảng Thời hạn của thẻ Quy chế.",
+            "The year has no deadline, so no unit will be reminded automatically. Deadlines are entered on the Rules tab.",
+        )
+        yield Question(text, t("Mở năm mà không đặt thời hạn", "Open the year without deadlines"))
+
+
+def _lacks_deadlines(ledger: Ledger, cycle: str, today: date) -> bool:
+    frame = ledger.frame(cycle)
+    registry = ledger.registry(frame.authority)
+    regulation = regulation_in_force(registry, frame)
+    if not frame.opened or regulation is None or cycle_date_range(registry, frame)[1] < today:
+        return False
+    return not any(deadline for _, deadline in regulation.deadlines)
 
 
 def check_early_deadlines(rehearsed: Rehearsed) -> Iterator[Question]:

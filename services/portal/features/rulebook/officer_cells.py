@@ -133,4 +133,5 @@ def _recorder_cell(year: YearEditor, basis: Basis) -> Cell:
         year.lock_reason(AUTHORITY),
         options=names,
         suggested=before if basis.is_starting and now is None and before in names else None,
+        needs_tick=False,
     )

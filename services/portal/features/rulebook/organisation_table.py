@@ -144,6 +144,11 @@ class OrganisationCells:
             return _YEAR_SETTINGS[chosen]
         return {name: self._start[name] for name in _YEAR_SETTINGS["school"]}
 
+    @property
+    def is_of_new_kind(self) -> bool:
+        """Whether the draft makes the year begin in another month."""
+        return bool(self._year_settings["first_month"] != self._start["first_month"])
+
     def terms(self, year: YearEditor) -> Terms:
         """Return the cluster's terms with the chosen kind of year, even while the draft is incomplete."""
         terms, chosen = (

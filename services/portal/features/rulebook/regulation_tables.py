@@ -5,9 +5,10 @@ from dataclasses import replace
 from datetime import date, timedelta
 from decimal import Decimal
 from functools import partial
-from typing import Any, NamedTuple, get_args
+from typing import Any, Final, NamedTuple, get_args
 
 from services.portal.core.field_names import dumped_field
+from services.portal.core.signing.findings import Finding, Information, Question
 from services.portal.core.workspace.cells import (
     Cell,
     Heading,
@@ -23,11 +24,16 @@ from services.portal.features.rulebook.default_rules import default_regulation
 from services.portal.features.rulebook.further_rules import OF_REGULATION, RuleCells, folded_table
 from services.portal.features.rulebook.stated_rules import stated_regulation
 from services.portal.features.rulebook.title_cells import TitleCells
+from services.units import queries as units
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import DeadlineName, TitleV2
+from thidua.deciding.registry import Frame, regulation_in_force
 from thidua_server.law import in_force as law
 lazy from services.portal.features.rulebook.basis import Basis
+
+_RANKED_BY: Final = ("registration", "half_year_report", "yearly_report")
+"""The deadlines on which a ranking depends."""
 
 
 class _Title(NamedTuple):
@@ -39,9 +45,15 @@ class _Title(NamedTuple):
 
 
 class _RegulationCells:
-    """The cells of the year's regulation. A new one suggests last year's values, or the template's."""
+    """
+    The cells of the year's regulation. A new one suggests last year's values, or the template's.
 
-    def __init__(self, year: YearEditor, basis: Basis, template: str | None) -> None:
+    If the year *is_of_new_kind*, last year's deadlines would fall in the wrong months, so none is suggested.
+    """
+
+    def __init__(
+        self, year: YearEditor, basis: Basis, template: str | None, *, is_of_new_kind: bool
+    ) -> None:
         t, model = year.t, basis.regulation or basis.last_year
         self.basis, self.year = basis, year.frame.year
         self.data = (
@@ -54,6 +66,8 @@ class _RegulationCells:
         for name in get_args(DeadlineName):
             label, old = _deadline_name(year, name), model and getattr(model.deadlines, name)
             last_day = old and (old.last_day if basis.regulation else _a_year_later(old.last_day))
+            if is_of_new_kind and not basis.regulation:
+                last_day = None
             self.deadlines[name] = due = self._cell(
                 year, f"han/{name}", "day", f"{t('Hạn', 'Deadline')}: {label}", last_day
             )
@@ -72,13 +86,43 @@ class _RegulationCells:
             dumped_field(u.RegulationIssuedV4, self.data, "agreed_scores"),
         )
         self.further = RuleCells(year, OF_REGULATION, self.data, partial(self._cell, year))
+        self.scope = self._own_scope(year)
+        """The fields that limit the changed regulation to this cluster, if it cannot change for all."""
+        self._correction = None
+        if basis.is_starting:
+            # Whoever opens a further cluster corrects no mistake, although its values amend the shared regulation.
+            self._correction = f"Bổ sung khi mở năm thi đua của cụm {year.frame.cluster}"
+
+    def _own_scope(self, year: YearEditor) -> dict[str, object]:
+        """A ranked cluster keeps the deadlines by which it was ranked, so another's new ones need a regulation of its own."""
+        shared, frame = self.basis.regulation, year.frame
+        is_changed = any(self.deadlines[name].is_changed for name in _RANKED_BY)
+        if shared is None or shared.group is not None or not is_changed:
+            return {}
+        subjects = (f"{frame.authority}/{code}/{frame.year}" for code in year.registry.clusters)
+        ranked = [
+            subject
+            for subject in subjects
+            if regulation_in_force(year.registry, Frame(subject)) is shared
+            and units.is_scoring_closed(year.request.ledger.units, subject)
+        ]
+        if not ranked or year.cycle in ranked:
+            return {}
+        return {"group": f"cum-{frame.cluster.lower()}", "clusters": [frame.cluster]}
 
     def _cell(
         self, year: YearEditor, key: str, kind: Kind, label: str, value: object, **options: Any
     ) -> Cell:
         recorded, suggested = (value, None) if self.basis.regulation else (None, value)
         return year.cell(
-            key, kind, label, recorded, year.lock_reason(AUTHORITY), suggested=suggested, **options
+            key,
+            kind,
+            label,
+            recorded,
+            year.lock_reason(AUTHORITY),
+            suggested=suggested,
+            needs_tick=self.basis.last_year is None,
+            **options,
         )
 
     def _title(self, year: YearEditor, title: dict[str, Any]) -> _Title:
@@ -127,7 +171,9 @@ class _RegulationCells:
         cells = [cell for _, *pair in self.titles for cell in pair]
         at = [document, *self.deadlines.values(), *self.names.cells, *cells, self.agreed]
         at += self.further.cells.values()
-        yield Fact(at, u.RegulationIssuedV4, AUTHORITY, values)
+        yield Fact(
+            at, u.RegulationIssuedV4, AUTHORITY, values | self.scope, correction=self._correction
+        )
 
     def facts_of_this_cluster(self) -> Iterator[Fact]:
         for title, quota, _ in self.titles:
@@ -144,12 +190,40 @@ class _RegulationCells:
                 yield Fact([cell], u.DeadlineExtended, AUTHORITY, values, cell.recorded_item)
 
 
-def regulation_parts(year: YearEditor, basis: Basis, template: str | None) -> Iterator[Part]:
+def regulation_parts(
+    year: YearEditor, basis: Basis, template: str | None, *, is_of_new_kind: bool
+) -> Iterator[Part]:
     if basis.regulation is None and year.lock_reason(AUTHORITY):
         return
-    cells = _RegulationCells(year, basis, template)
-    yield Part("regulation", cells.facts, lambda: _tables(year, cells))
+    cells = _RegulationCells(year, basis, template, is_of_new_kind=is_of_new_kind)
+    # Under another name, the part leaves the shared regulation as it is.
+    name = "own regulation" if cells.scope else "regulation"
+    notes = partial(_notes, year, cells, is_of_new_kind=is_of_new_kind)
+    yield Part(name, cells.facts, lambda: _tables(year, cells), notes)
     yield Part("quotas and extensions", cells.facts_of_this_cluster)
+
+
+def _notes(year: YearEditor, cells: _RegulationCells, *, is_of_new_kind: bool) -> Iterator[Finding]:
+    if cells.scope:
+        yield Information(
+            year.t(
+                "Đã có nơi khác chốt điểm theo quy định chung, nên từ nay quy định này áp dụng riêng cho Cụm.",
+                "Another cluster is ranked under the shared regulation, so this cluster now gets one of its own.",
+            )
+        )
+    # A recorded deadline may be another cluster's too, so it is not emptied.
+    kept = [due for due in cells.deadlines.values() if due.value and not due.is_changed]
+    if is_of_new_kind and kept:
+        lead = year.t(
+            "Năm thi đua đổi cách tính, nhưng các hạn đã ký vẫn giữ nguyên",
+            "The kind of year changes, but the signed deadlines stay",
+        )
+        listed = "; ".join(f"{due.label} ({due.text})" for due in kept)
+        yield Question(f"{lead}: {listed}.", year.t("Giữ các hạn này", "Keep these deadlines"))
+
+
+def _extension_if_possible(due: Cell, extension: Cell) -> Cell:
+    return extension if due.value or extension.text or extension.recorded_item else Cell()
 
 
 def _deadline_name(year: YearEditor, name: str) -> str:
@@ -185,6 +259,8 @@ def _tables(year: YearEditor, cells: _RegulationCells) -> list[Table]:
         if len(year.registry.clusters) > 1
         else ""
     )
+    if cells.scope or (basis.regulation and basis.regulation.clusters == (year.frame.cluster,)):
+        note = t("Áp dụng riêng cho Cụm này.", "These apply to this cluster alone.")
     step = year.formatter.money(cells.further.applied_to(cells.data)["reward_step"])
     money = t(
         f"Tiền thưởng bằng hệ số nhân mức lương cơ sở vào ngày quyết định, làm tròn lên đến {step}.",
@@ -216,7 +292,9 @@ def _tables(year: YearEditor, cells: _RegulationCells) -> list[Table]:
             [
                 Row(
                     _deadline_name(year, name),
-                    [due, cells.extensions[name]] if cells.extensions else [due],
+                    [due, _extension_if_possible(due, cells.extensions[name])]
+                    if cells.extensions
+                    else [due],
                 )
                 for name, due in cells.deadlines.items()
             ],

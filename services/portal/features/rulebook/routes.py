@@ -11,6 +11,7 @@ from services.portal.core.routing import CYCLE_API, Feature, Site, require_versi
 from services.portal.features.rulebook.deadline_checks import (
     check_early_deadlines,
     check_extensions,
+    check_missing_deadlines,
 )
 from services.portal.features.rulebook.revision_checks import check_revised_criteria
 from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
@@ -32,5 +33,10 @@ def _api(site: Site) -> APIRouter:
 FEATURE: Final = Feature(
     Path(__file__).parent,
     api=[_api],
-    checks=[check_extensions, check_early_deadlines, check_revised_criteria],
+    checks=[
+        check_missing_deadlines,
+        check_extensions,
+        check_early_deadlines,
+        check_revised_criteria,
+    ],
 )

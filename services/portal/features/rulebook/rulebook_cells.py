@@ -40,6 +40,8 @@ _FINEST_STEP: Final = Decimal("0.01")
 _TYPED_FIELDS: Final = ("code", "group", "section", "name_vi", "maximum")
 """The fields of a criterion that belong to the row in which it is typed."""
 _BY_QUESTION: Final = "by-question"
+_DECIDING_RULES: Final = frozenset({"quy-che/tuc-so", "quy-che/tan-thanh", "quy-che/tinh-tren"})
+"""The settings that decide who wins a vote. The review asks about them apart from the others."""
 
 
 class _Question(NamedTuple):
@@ -127,7 +129,13 @@ class RulebookCells:
     def _setting(self, year: YearEditor, key: str, *declared: Any, **options: Any) -> Cell:
         """Return the cell of a setting. A new rulebook assumes its value, which alone is no reason to record one."""
         is_assumed = self._old is None and key not in year.draft
-        return self._cell(year, key, *declared, is_assumed=is_assumed, **options)
+        if key in _DECIDING_RULES:
+            options["assumption"] = year.t(
+                "Các tỷ lệ này đúng với quy chế của Cụm",
+                "These shares are those of the cluster's rules",
+            )
+        is_new = self.reuse is None
+        return self._cell(year, key, *declared, is_assumed=is_assumed, needs_tick=is_new, **options)
 
     def _base_cell(self, year: YearEditor) -> Cell:
         bases = {question["base"] for question in self._rules["voting"]["questions"]}

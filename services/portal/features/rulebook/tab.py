@@ -31,7 +31,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     yield Part("organisation", organisation.facts, lambda: organisation.tables(year), order=1)
     yield Part(terms=organisation.terms(year))
     yield member_part(year)._replace(order=4)
-    for part in regulation_parts(year, basis, organisation.template.value):
+    template = organisation.template.value
+    for part in regulation_parts(year, basis, template, is_of_new_kind=organisation.is_of_new_kind):
         yield part._replace(order=3)
     yield _opening(year, basis)
     officers = OfficerCells(year, basis)

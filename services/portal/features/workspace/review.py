@@ -24,21 +24,20 @@ lazy from services.portal.features.workspace.opened_task import OpenedTask
 
 
 class _Assumption(NamedTuple):
-    """Values of one *tab* that nobody entered, and that one tick confirms. *copies* are taken from other cells."""
+    """Values of one *tab* that nobody entered, and that one tick confirms."""
 
     tab: str
     statement: str
     values: list[tuple[Cell, str]]
-    copies: list[tuple[Cell, str]]
 
 
 def _assumptions(year: YearEditor, pairs: list[tuple[Cell, str]]) -> list[_Assumption]:
     groups: dict[tuple[str, str], _Assumption] = {}
     for cell, text in pairs:
         key = (year.tab_of[cell.key], cell.assumption)
-        group = groups.setdefault(key, _Assumption(*key, [], []))
-        (group.copies if cell.is_copy else group.values).append((cell, text))
-    return [*groups.values()]
+        groups.setdefault(key, _Assumption(*key, [])).values.append((cell, text))
+    # A statement of its own marks what matters most.
+    return sorted(groups.values(), key=lambda group: not group.statement)
 
 
 class _Review:
@@ -56,7 +55,9 @@ class _Review:
             ),
             *((c.label, c.display(c.recorded_text), "") for c in planned.planner.removed),
         ]
-        self.assumptions = _assumptions(year, planned.planner.assumptions)
+        assumed = planned.planner.assumptions
+        self.assumptions = _assumptions(year, [pair for pair in assumed if pair[0].needs_tick])
+        self.repeated = [pair for pair in assumed if not pair[0].needs_tick]
         self.effects = [note for note in notes if isinstance(note, Table)]
         self.results = [note for note in notes if isinstance(note, Link)]
         self.own_findings = [

@@ -3,8 +3,17 @@
 import pytest
 from lxml import html
 
+from services.portal.core.desk.task_cells import KEEPS_RULEBOOK_KEY
 from tests.portal.features.conference import hall
-from tests.portal.features.workspace.office import RANKED, day, new_cluster, scores
+from tests.portal.features.workspace.office import (
+    CYCLE,
+    RANKED,
+    SET_UP,
+    THIS_YEAR,
+    day,
+    new_cluster,
+    scores,
+)
 from tests.portal.features.workspace.year_end import DECIDED, FILE, MET, YEAR
 from tests.portal.following.clerk import words
 
@@ -18,8 +27,8 @@ def office(tmp_path):
     return new_cluster(tmp_path)
 
 
-async def ticks(office, draft):
-    page = html.fromstring((await office.post("", draft)).text)
+async def ticks(office, draft, cycle=CYCLE):
+    page = html.fromstring((await office.post("", draft, cycle)).raise_for_status().text)
     assert not page.xpath("//*[@data-question][@checked]")
     return [words(label) for label in page.xpath("//label[input[@data-question]]")]
 
@@ -31,10 +40,40 @@ async def late_steps(office):
     ]
 
 
-async def test_one_tick_accepts_all_rules_of_a_template(office):
+async def test_the_shares_of_a_vote_are_confirmed_apart_from_the_templates_other_rules(office):
     draft = {key: text for key, text in RANKED.items() if not key.startswith(("cum-cham", "diem"))}
 
-    assert await ticks(office, draft) == ["Các giá trị trên đều đúng"]
+    assert await ticks(office, draft) == [
+        "Các tỷ lệ này đúng với quy chế của Cụm",
+        "Các giá trị trên đều đúng",
+    ]
+
+
+async def test_copies_and_stock_texts_need_no_tick(office):
+    await office.sign(SET_UP)
+    pledge = {"chi-tieu/+000/name_vi": "Đúng hạn", "chi-tieu/+000/sense": "at-least"}
+    pledge |= {
+        "chi-tieu/+000/value": "95",
+        "chi-tieu/+000/measure": "%",
+        "ky-giao-uoc/CC": day("20/2"),
+    }
+    reports = {f"bao-cao/yearly/{unit}/ngay": day("10/11") for unit in ("AA", "BB")}
+    points = {key: text for key, text in RANKED.items() if key not in SET_UP}
+
+    for draft in (pledge, reports, points):
+        assert 'id="repeated"' in (await office.post("", draft)).text
+        assert await ticks(office, draft) == []
+        await office.sign(draft)
+
+
+async def test_last_years_unchanged_rules_need_no_tick(office):
+    await office.sign(SET_UP)
+    opening = {"quy-che/can-cu": "Quyết định số 2", "lanh-dao/0": "AA", "lanh-dao/1": "BB"}
+    opening[KEEPS_RULEBOOK_KEY] = ""
+
+    assert await ticks(office, opening, THIS_YEAR) == []
+    await office.sign(opening, THIS_YEAR)
+    assert await ticks(office.unit("AA"), {KEEPS_RULEBOOK_KEY: "yes"}, THIS_YEAR) == []
 
 
 async def test_attendance_and_returned_slips_have_their_own_ticks_unless_they_are_typed(office):
