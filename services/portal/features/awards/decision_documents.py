@@ -172,7 +172,7 @@ def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> st
     is_unknown = is_rejected and issuer not in {None, data.cluster_name}
     if is_unknown or all(award.replaces for award in awards):
         return data.details.line("nguoi-de-nghi", "Theo đề nghị của")
-    if not issuer and not is_rejected and _involves_council(data, awards[0].award):
+    if not issuer and not is_rejected and _involves_council(data, awards):
         return f"{data.cluster_name} và Hội đồng Thi đua - Khen thưởng"
     if not issuer:
         return data.cluster_name
@@ -195,9 +195,12 @@ def _was_rejected(data: DocumentData, award: Award) -> bool:
     )
 
 
-def _involves_council(data: DocumentData, code: str) -> bool:
-    """Return whether the council has voted on a title, or must."""
+def _involves_council(data: DocumentData, awards: list[Award]) -> bool:
+    """Return whether the council has voted on the awards or, for a draft, has yet to."""
     votes = read_award_progress(data.read, data.cycle).facts.votes
+    code = awards[0].award
+    if awards[0].decision:
+        return all((award.unit, code) in votes for award in awards if not award.replaces)
     if data.regulation is None or any(title == code for _, title in votes):
         return True
     return all(title.council for title in data.regulation.titles if title.code == code)

@@ -11,6 +11,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.portal.features.awards.award_checks import check_awards
+from services.portal.features.awards.bulk_summaries import summarise_appraisals, summarise_awards
 from services.portal.features.awards.reward_checks import check_rewards
 from services.portal.features.awards.salary_checks import check_salaries
 from services.reporting.projections.commendations import list_commendations
@@ -68,5 +69,5 @@ FEATURE: Final = Feature(
     Path(__file__).parent,
     api=[_api],
     pages=[_pages],
-    checks=[check_awards, check_rewards, check_salaries],
+    checks=[check_awards, check_rewards, check_salaries, summarise_appraisals, summarise_awards],
 )

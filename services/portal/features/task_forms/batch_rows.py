@@ -58,6 +58,8 @@ def _obstacle(request: DeskRequest, task: Task) -> str:
         return formatter.label("award obstacle", progress.obstacle)
     if progress and not progress.is_awaited:
         return formatter.label("award state", progress.state)
+    if progress and progress.owed and progress.owed.step == "vote":
+        return formatter.t("chưa có số phiếu của Hội đồng", "the council's vote is not recorded")
     return formatter.t(
         "chưa có kết quả thẩm định hoặc số phiếu của Hội đồng",
         "the appraisal or the council's vote is not recorded",

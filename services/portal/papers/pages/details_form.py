@@ -6,6 +6,7 @@ from typing import NamedTuple
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.papers.layout.details import Blank, Details
 from services.portal.papers.layout.document_data import DocumentData
+from services.portal.papers.layout.outdated import outdated_warnings
 from services.portal.papers.layout.subjects import YEAR, current_and_former_members
 from services.portal.papers.pages.award_certificates import award_certificates
 from services.portal.papers.pages.catalogue import DocumentKind, build_document
@@ -21,6 +22,8 @@ class DetailsForm(NamedTuple):
     certificates: list[Blank]
     dossiers: list[Blank]
     unknown_issuers: list[str]
+    outdated: set[tuple[str, str]]
+    """The documents that open with a warning, because a result in them is outdated."""
 
 
 def details_form(
@@ -35,11 +38,15 @@ def details_form(
     others = set(current_and_former_members(data)) - {unit}
     documents: dict[tuple[str, str], list[Blank]] = {}
     in_dossiers: dict[str, Blank] = {}
+    outdated: set[tuple[str, str]] = set()
     for kind, subjects in listed:
         for about in (subject for subject in subjects if subject not in others):
             asked = Details()
             build_document(read, boxes, kind, cycle, about, asked)
             documents[kind.code, about] = _in_order(asked.blanks.values())
+            of_paper = DocumentData(read, cycle, about, data.formatter, boxes)
+            if outdated_warnings(of_paper, kind.rests_on):
+                outdated.add((kind.code, about))
             if kind.code in CLUSTER_DOCUMENTS:
                 in_dossiers |= {key: one for key, one in asked.blanks.items() if one.is_shared}
     award_certificates(data, "")
@@ -50,6 +57,7 @@ def details_form(
         certificates,
         _in_order(in_dossiers.values()),
         [notice.text for notice in notices],
+        outdated,
     )
 
 

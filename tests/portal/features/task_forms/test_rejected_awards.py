@@ -1,5 +1,7 @@
 """No award goes against a recorded rejection by default."""
 
+import json
+
 import lxml.html
 import pytest
 
@@ -20,6 +22,7 @@ from tests.portal.features.workspace.office import (
     CYCLE,
     cluster_events,
     day,
+    new_cluster,
     scores,
     text_of,
 )
@@ -145,3 +148,26 @@ async def test_a_bulk_refusal_names_the_title_and_not_its_code(tmp_path):
     answer = await submit(office, "AA", viec=[found["AA"][0], found["BB"][0]])
     assert answer.status_code == 422
     assert TITLE not in text_of(answer.text)
+
+
+async def test_a_bulk_review_shows_its_recipients_its_rejections_and_its_sum(tmp_path):
+    office = new_cluster(tmp_path)
+    rules = YEAR | {f"danh-hieu/{TITLE}/he-so": "2", f"danh-hieu/{TITLE}/so-luong": "3"}
+    await office.sign(rules | MET | votes(TITLE, AA=4, BB=4, DD=4))
+    await office.sign(SENT)
+    for unit, result in (("AA", "qualified"), ("BB", "qualified"), ("DD", "not-qualified")):
+        appraise(office, unit, result)
+    assert (await rows(office))["AA"][1].count("thẩm định") == 0
+    vote(office, TITLE, AA=13, BB=13)
+    names = [name for name, _, is_ticked in (await rows(office)).values() if is_ticked]
+
+    review = lxml.html.fromstring((await submit(office, "AA", viec=names)).text)
+
+    recipients, rejections, total = (
+        one.text for one in review.get_element_by_id("information")[-3:]
+    )
+    events = json.loads(review.get_element_by_id("review").get("data-events"))
+    rewards = sum(event["data"].get("reward", 0) for event in events)
+    assert recipients.endswith("(2): Đơn vị AA; Đơn vị BB.")
+    assert f"Đơn vị DD ({NOT_QUALIFIED})" in rejections
+    assert total == f"Tổng tiền thưởng: {rewards:_} đồng.".replace("_", ".")

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from lxml import html
 
 from tests.portal.features.hand_over.elected import NEXT, after_conference
 from tests.portal.features.workspace.office import (
@@ -101,9 +102,14 @@ async def test_a_recognition_for_several_clusters_is_printed_as_an_extract(offic
 
 @pytest.mark.parametrize(
     ("result", "for_it", "is_claimed"),
-    [("qualified", 15, True), ("qualified", 1, False), ("not-qualified", None, False)],
+    [
+        ("qualified", 15, True),
+        ("qualified", 1, False),
+        ("qualified", None, False),
+        ("not-qualified", None, False),
+    ],
 )
-async def test_no_paper_claims_that_the_council_proposed_a_rejected_award(
+async def test_no_paper_claims_that_the_council_proposed_what_it_did_not_approve(
     office, result, for_it, is_claimed
 ):
     await propose(office)
@@ -120,6 +126,22 @@ async def test_no_paper_claims_that_the_council_proposed_a_rejected_award(
 
     assert "Đơn vị AA" in text
     assert (COUNCIL in text) == is_claimed
+
+
+async def test_the_list_marks_the_papers_whose_results_are_outdated(office):
+    async def marked():
+        page = await office.client.get(f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}/van-ban")
+        return set(
+            html.fromstring(page.text).xpath("//li[.//summary[contains(., 'Cần xem lại')]]/@id")
+        )
+
+    await propose(office)
+    assert await marked() == set()
+
+    await office.sign(scores(DD=(60, 40)))
+
+    assert "bao-cao-tong-ket" in await marked()
+    assert "xep-hang" not in await marked()
 
 
 async def test_a_corrected_ranking_does_not_inherit_a_number_and_date(office):
