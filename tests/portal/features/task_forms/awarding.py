@@ -33,8 +33,8 @@ def decision(unit):
     return {f"{key}/so": "05/QĐ-B", f"{key}/ngay": day("30/12"), f"{key}/tep": FILE}
 
 
-async def propose(folder, rules):
-    office = new_cluster(folder)
+async def propose(folder, rules, **options):
+    office = new_cluster(folder, **options)
     await office.sign(rules | MET | votes("co-bo", CC=4) | votes(TITLE, BB=4, AA=4))
     await office.sign(SENT)
     return office

@@ -29,6 +29,7 @@ from tests.portal.features.workspace.office import (
 from tests.portal.features.workspace.year_end import FILE, MET, YEAR, votes
 from tests.support.clock import LAST_YEAR, real_now
 from thidua.contracts import ballots as b
+from thidua.deciding.rule_versions import REJECTED_AWARD_REFUSED_SINCE
 
 OTHER = CYCLE.replace("K1", "K2")
 NOT_QUALIFIED = "hồ sơ được thẩm định là chưa đủ điều kiện"
@@ -46,7 +47,9 @@ async def proposed(tmp_path):
 
 
 @pytest.fixture
-def rejected(proposed):
+async def rejected(tmp_path):
+    """A log whose judge still accepts an award against a rejection, so that only the desk stops it."""
+    proposed = await propose(tmp_path, YEAR, judge_version=REJECTED_AWARD_REFUSED_SINCE - 1)
     appraise(proposed, "AA", "not-qualified")
     appraise(proposed, "BB", "qualified")
     vote(proposed, TITLE, BB=1)

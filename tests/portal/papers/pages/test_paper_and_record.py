@@ -20,6 +20,7 @@ from tests.portal.support.open_desk import AUTHORITY
 from tests.support.clock import LAST_YEAR
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.deciding.rule_versions import REJECTED_AWARD_REFUSED_SINCE
 
 OTHER = f"{AUTHORITY}/K2/{LAST_YEAR}"
 SENT = {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")}
@@ -110,8 +111,9 @@ async def test_a_recognition_for_several_clusters_is_printed_as_an_extract(offic
     ],
 )
 async def test_no_paper_claims_that_the_council_proposed_what_it_did_not_approve(
-    office, result, for_it, is_claimed
+    tmp_path, result, for_it, is_claimed
 ):
+    office = new_cluster(tmp_path, judge_version=REJECTED_AWARD_REFUSED_SINCE - 1)
     await propose(office)
     arrived = f"{LAST_YEAR}-11-29"
     send(office, b.DossierReceived, unit="AA", postmark=arrived, received_on=arrived)
