@@ -8,8 +8,8 @@ from fastapi.responses import HTMLResponse
 
 from services.archive.check_results import read_checks, status_indicators
 from services.archive.table_check import read_table_check
+from services.portal.core.desk.entry_changes import changes_between
 from services.portal.core.desk.submissions import publishers_that_can_correct
-from services.portal.core.forms.entry_changes import changes_between
 from services.portal.core.forms.event_fields import cited_files, describe_event
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found

@@ -8,6 +8,7 @@ from fastapi import APIRouter, Path, Query, Request, Response
 from fastapi.responses import RedirectResponse
 
 from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.entry_changes import changes_between
 from services.portal.core.desk.form_validation import (
     FormResult,
     field_of_refusal,
@@ -33,7 +34,6 @@ from services.portal.core.desk.resubmission import position_of_replaced_submissi
 from services.portal.core.desk.task_seasons import early_notice
 from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.draft_changes import PREVIOUS_INPUT_FIELD
-from services.portal.core.forms.entry_changes import changes_between
 from services.portal.core.forms.form_parsing import (
     FieldError,
     FormInput,
