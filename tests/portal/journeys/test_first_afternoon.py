@@ -23,8 +23,12 @@ from tests.tools.running.serve.running import Served, thidua
 pytestmark = pytest.mark.page
 
 YEAR = this_year() - 1
-AIMS = {"last year": (40, 4), "correction": (5, 1), "second year": (6, 1)}
-"""The most clicks and signatures for each task. Choosing a file or an option counts as a click."""
+AIMS = {"last year": (40, 4), "correction": (5, 1), "second year": (7, 1)}
+"""
+The most clicks and signatures for each task. Choosing a file or an option counts as a click.
+
+The second year has no deadlines, and one of its clicks confirms that.
+"""
 BASIS = f"Quyết định số 215/QĐ-UBND ngày 10/02/{YEAR}"
 SECOND_VERIFIER = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
 FIRST, SECOND, THIRD, *_ = office.RANKING

@@ -100,7 +100,7 @@ function tellProblem(problem) {
   // Any further submission from here is a new event.
   if (problem.code === "SIGNED_BEFORE") renewDraft(draft);
   // The form's address answers with the colleague's change beside what was typed.
-  if (problem.code === "ENTRY_REPLACED" && event.correction) document.getElementById("back").requestSubmit();
+  if (problem.code === "ENTRY_REPLACED" && event.correction) document.querySelector("#back button").click();
   tell(sentences({ problem }), true);
   linkRefusal(outcome, { problem });
 }
