@@ -38,6 +38,17 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
 
     Every event gets one of these two results, whatever the current state.
     """
+    decision = _reach_verdict(event, view, rx)
+    if isinstance(decision, Refused) or not isinstance(event.data, u.RegistryEvent):
+        return decision
+    context = registry_context(event, view, rx)
+    copies = tuple(shared_units.shared_unit_update_events(context))
+    marks = recheck.rechecks_of_closed_years(context, copies)
+    return Recorded((*decision.follows, *copies, *marks))
+
+
+def _reach_verdict(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
+    """Decide *event*, without what a change to the registry causes in other registries and in closed years."""
     if refusal := check_correction_allowed(event, view.version):
         return refusal
     data = cast("u.UnitsEvent", event.data)
@@ -48,12 +59,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
             or shared_units.check_other_authorities_units(context)
             or _decide_registry_change(data, context, view)
         )
-        decision = after_last_checks(decision, event, view)
-        if isinstance(decision, Refused):
-            return decision
-        copies = tuple(shared_units.shared_unit_update_events(context))
-        marks = recheck.rechecks_of_closed_years(context, copies)
-        return Recorded((*decision.follows, *copies, *marks))
+        return after_last_checks(decision, event, view)
     year_context = cycle_context(event, view, rx)
     judgement = _decide_cycle_event(data, year_context)
     judgement = after_last_checks(judgement, event, view)
@@ -125,6 +131,7 @@ JUDGE: Final = with_on_behalf_recording(
         parsed_event_types=TRACKED_EVENTS,
         offers=available_actions,
         is_finished=is_cycle_closed,
+        verdict=_reach_verdict,
     ),
     remedies.remove_upheld_record,
 )

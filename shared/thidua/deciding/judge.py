@@ -217,6 +217,9 @@ class Judge[S]:
     ``offers(view, subject, source, rx)`` returns candidates for :func:`thidua.deciding.offers.offers`: events
     that *source* might publish under *subject*, possibly more than would be accepted.
 
+    ``verdict(event, view, rx)`` accepts and refuses exactly as ``judge`` does, but may leave out the events that
+    follow. A service sets it if those are costly, because an offer does not need them.
+
     ``is_finished(state)`` allows a cycle's state to be evicted from memory. Such a cycle must derive no event
     before its next deadline.
     """
@@ -231,3 +234,4 @@ class Judge[S]:
     parsed_event_types: frozenset[type[EventData]] = frozenset()
     offers: Callable[[View[S], str, str, datetime], Iterable[Offer]] = _offer_no_actions
     is_finished: Callable[[S], bool] = _never_treat_cycle_as_finished
+    verdict: Callable[[Event, View[S], datetime], Judgement] | None = None

@@ -88,7 +88,7 @@ def try_candidate[S](
     )
     if _replaces_record(event, view):
         return None
-    judgement = judge.judge(event, view, rx)
+    judgement = (judge.verdict or judge.judge)(event, view, rx)
     if not isinstance(judgement, Recorded) and not (
         candidate.asked and judgement.code in _PROOF_REFUSALS
     ):

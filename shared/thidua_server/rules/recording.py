@@ -89,9 +89,14 @@ def with_on_behalf_recording[S](judge: Judge[S], remove: Removal | None = None) 
     """
     # The verifier pickles judges for its worker processes, so none of these functions may be a closure.
     remove = remove or partial(remove_as_authority, judge)
+    verdict = None
+    if judge.verdict is not None:
+        without_consequences = dataclasses.replace(judge, judge=judge.verdict)
+        verdict = partial(_validate_with_on_behalf_rules, without_consequences, remove)
     return dataclasses.replace(
         judge,
         judge=partial(_validate_with_on_behalf_rules, judge, remove),
+        verdict=verdict,
         evolve=partial(_apply_event_with_on_behalf_state, judge),
         due=partial(_due_events, judge, remove),
         parsed_event_types=judge.parsed_event_types
