@@ -170,6 +170,8 @@ class CycleView:
     @cached_property
     def own_progress_row(self) -> BoardRow | None:
         """The user's row in the table of the members' progress, or ``None`` if the user is not a member."""
+        if self.is_authority:
+            return None
         return next(
             (row for row in self.progress_board.rows if row.unit == self.request.code), None
         )
@@ -336,7 +338,8 @@ class CycleView:
         row = self.own_progress_row
         if row and is_needless(task, row):
             return True
-        is_idle = STEP_OF_EVENT.get(task.event_name) in self.progress_board.idle
+        step = STEP_OF_EVENT.get(task.event_name)
+        is_idle = step is not None and step in self.progress_board.idle
         return is_idle or chore_of(task) in chores
 
     @property

@@ -9,6 +9,7 @@ from services.portal.core.ledger.dry_run import run_event
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.activation_question import running_years
 from services.portal.core.signing.findings import Obstacle
+from services.reporting.queries.year.board import list_cycles_awaiting_ranking
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts.units import ScoringClosed
@@ -36,7 +37,8 @@ def years_awaiting_activation(request: DeskRequest) -> list[str]:
     if not pending_activations(ledger):
         return []
     waiting = []
-    for cycle in running_years(request):
+    # The read models choose the years, so that the judges need not load those of every cluster.
+    for cycle in list_cycles_awaiting_ranking(request.read, running_years(request)):
         chair = ledger.officers(cycle, local_day(request.now)).chair
         closing = hypothetical_event(f"/units/{chair}", cycle, request.now, ScoringClosed())
         if chair and _would_differ(ledger, closing):

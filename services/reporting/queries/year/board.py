@@ -96,6 +96,14 @@ def reached_milestones(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     return {name: row["first"] for name, row in read_milestone_rows(read, cycle).items()}
 
 
+def list_cycles_awaiting_ranking(read: ReadSnapshot, cycles: Sequence[str]) -> list[str]:
+    """Return those of *cycles* that have a rulebook and have never been ranked."""
+    ruled = read.values(rulebooks, "cycle", cycle=set(cycles))
+    ranked = read.values(milestones, "cycle", cycle=set(cycles), milestone="ranking")
+    waiting = {cycle for (cycle,) in ruled} - {cycle for (cycle,) in ranked}
+    return [cycle for cycle in cycles if cycle in waiting]
+
+
 def latest_result_position(read: ReadSnapshot, **filters: object) -> int:
     """Return the position at which a matching cycle last closed a conference, settled a result or ended; 0 if none did."""
     closings = dict(read.values(cycle_rows, "cycle", "closed_at", **filters))
