@@ -114,7 +114,7 @@ class LogLoadingError(RetryError):
 
 
 class TooManyWaitingError(RetryError):
-    """The error raised when a page cannot wait for the log: too many do, or the process is stopping."""
+    """The error raised when a page cannot wait for the log or for its turn: too many do, or the process is stopping."""
 
     def __init__(self) -> None:
         super().__init__("this process takes no further waiting page")

@@ -1,7 +1,7 @@
 """The routes of a year's tabs: public for readers, and below the desk for whoever edits them."""
 
-import asyncio
 from collections.abc import Mapping
+from functools import partial
 from pathlib import Path
 from typing import Any, Final
 from urllib.parse import urlencode
@@ -9,6 +9,7 @@ from urllib.parse import urlencode
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import HTMLResponse, RedirectResponse
 
+from services.portal.core.costly_requests import run_for_form
 from services.portal.core.desk.request_context import (
     BACK_TO_FORM_FIELD,
     ROOT,
@@ -127,8 +128,9 @@ class _YearPages(DeskPages):
     async def show_tab(self, request: Request, code: str, cycle: given.Cycle, tab: str) -> Response:
         """Render a tab or one of its tasks, with the posted draft applied."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
-        return await asyncio.to_thread(
-            self._render_tab, code, cycle, tab, posted_draft(typed), request.query_params
+        query = request.query_params
+        return await run_for_form(
+            typed, lambda: self._render_tab(code, cycle, tab, posted_draft(typed), query)
         )
 
     async def review(self, request: Request, code: str, cycle: given.Cycle) -> Response:
@@ -138,12 +140,12 @@ class _YearPages(DeskPages):
             tab, task = _posted_place(typed)
             query = f"?{urlencode({TASK_PARAMETER: task})}" if task else ""
             return RedirectResponse(f"{request.url.path}/{tab}{query}", 303)
-        return await asyncio.to_thread(self._plan, code, cycle, typed, is_signing=False)
+        return await run_for_form(typed, partial(self._plan, code, cycle, typed, is_signing=False))
 
     async def sign(self, request: Request, code: str, cycle: given.Cycle) -> Response:
         """Return the events of the posted draft for the browser to sign."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
-        return await asyncio.to_thread(self._plan, code, cycle, typed, is_signing=True)
+        return await run_for_form(typed, partial(self._plan, code, cycle, typed, is_signing=True))
 
     def _plan(self, code: str, cycle: str, typed: FormInput, *, is_signing: bool) -> Response:
         tab, name = _posted_place(typed)

@@ -10,6 +10,7 @@ from typing import Any, Final
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
 
+from services.portal.core.costly_requests import run_in_turn
 from services.portal.core.desk.request_context import (
     BACK_TO_FORM_FIELD,
     ROOT,
@@ -132,7 +133,9 @@ class _ImportPages(DeskPages):
                 errors = [] if grids else [_NO_TABLE]
         except UploadError as error:
             errors = [problem_from_upload_error(error)]
-        return await asyncio.to_thread(self._respond, code, cycle, typed, grids, errors)
+        # The form holds its tables compressed, so its size does not tell what they cost.
+        run = run_in_turn if grids else asyncio.to_thread
+        return await run(lambda: self._respond(code, cycle, typed, grids, errors))
 
     def _respond(
         self,
