@@ -35,7 +35,7 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
     @asynccontextmanager
     async def lifespan(app: FastAPI) -> AsyncIterator[None]:
         await wait_for_listeners(settings.start_after)
-        app.state.ledger.start_loading()
+        app.state.start_loading()
         log.info("service_started")
         try:
             yield

@@ -1,5 +1,6 @@
 """Assembly of the portal on one app: JSON API, pages, static files, error handlers and security headers."""
 
+import threading
 from functools import partial
 from pathlib import Path
 from typing import Any, Final
@@ -176,6 +177,7 @@ def add_site(
     app.state.notices_dir = notices_dir
     checks = [check for feature in FEATURES for check in feature.checks]
     app.state.ledger = LiveLedger(archive, engine=engine, checks=checks)
+    app.state.start_loading = partial(_start_loading, app.state.ledger, renderer)
     watcher = LogWatcher(EventSource(archive, engine))
     app.state.live_parts = LiveParts(watcher)
     site = Site(
@@ -206,6 +208,13 @@ def add_site(
     app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
     app.add_middleware(_SecurityHeaders)
     app.add_middleware(_GarbageCollection)
+
+
+def _start_loading(ledger: LiveLedger, renderer: Renderer) -> None:
+    """Start preparing in the background what the first desk would otherwise wait for."""
+    ledger.start_loading()
+    first_pages = ("entrance.html", "unit_home.html", "authority_home.html")
+    threading.Thread(target=renderer.compile_templates, args=first_pages, daemon=True).start()
 
 
 def _add_live_parts(app: FastAPI, site: Site) -> None:

@@ -136,7 +136,7 @@ class LogConsumerProcess:
                     event_log, lambda: min(part.position for part in self.parts)
                 )
                 if hasattr(app.state, "ledger"):
-                    app.state.ledger.start_loading()
+                    app.state.start_loading()
                 log.info("service_started", **self.component_positions())
                 yield
         finally:

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from fastapi.responses import HTMLResponse
-from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from jinja2 import Environment, FileSystemLoader, StrictUndefined, meta
 
 from services.archive.integrity import RollbackSigns, read_integrity_problems
 from services.archive.restores import Restore, read_unannounced_restores
@@ -74,6 +74,16 @@ class Renderer:
         self._voting_page = voting_page
         self._archive = archive
         self._templates = _environment(template_folders)
+
+    def compile_templates(self, *names: str) -> None:
+        """Compile templates with all that they extend, include or import, so that no request has to."""
+        templates, waiting, seen = self._templates, [*names], {*names}
+        while waiting:
+            template = templates.get_template(waiting.pop())
+            source = Path(template.filename or "").read_text(encoding="utf-8")
+            referenced = {*filter(None, meta.find_referenced_templates(templates.parse(source)))}
+            waiting += referenced - seen
+            seen |= referenced
 
     def render_page(
         self,
