@@ -366,7 +366,7 @@ services:
     networks: [backend, database, edge]
     depends_on: *projected
 
-  # The public pages. This process has no access to Redis or to any key, and writes nothing.
+  # The public pages. This process has no access to Redis or to any key, and writes only temporary files.
   web:
     <<: *service
     scale: ${WEB_CONTAINERS:-1}
@@ -384,6 +384,8 @@ services:
     volumes:
       - *archive
       - notices:/notices:ro
+      # A long replay for `as_of` goes to nameless files here, because /tmp counts as memory.
+      - /var/tmp
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/web:/run/secrets:ro,z
       # In the short syntax, a bare name would be a volume's, and a mistyped path would become a folder.
       - {type: bind, source: "${LOGO_FILE:-/dev/null}", target: /logo, read_only: true, bind: {create_host_path: false}}

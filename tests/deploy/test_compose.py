@@ -236,7 +236,7 @@ def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> No
             volumes.add("redis:/redis:ro")
         mounted = list(SERVICES[name]["volumes"])
         if name == "web":
-            volumes.add("notices:/notices:ro")
+            volumes |= {"notices:/notices:ro", "/var/tmp"}
             logo = mounted.pop()
             assert (logo["target"], logo["read_only"]) == ("/logo", True)
         assert {volume for volume in mounted if "/mounts/" not in volume} == volumes

@@ -3,17 +3,18 @@
 import threading
 from collections import OrderedDict
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Annotated, Final
+from typing import Annotated, Final, NamedTuple
 
-from fastapi import Query
+from fastapi import Query, Request
 lazy from sqlalchemy import Engine
 
 from services.archive.pending_takedowns import PendingTakedowns, TakedownsPendingError
 from services.portal.core.sealed_entries import read_archived_entry_bytes
+from services.reporting.engine.database import open_temporary_engine
 from services.reporting.engine.snapshot import (
     NoReadModelsError,
     PaperComparison,
@@ -23,22 +24,29 @@ from services.reporting.engine.snapshot import (
 from services.reporting.engine.withholding import TextMask, load_mask
 from services.reporting.projections.log.timeline import log_position_at_time
 from services.reporting.projections.takedowns import withheld_positions
-from services.reporting.projector.as_of import read_models_as_of as built_as_of
+from services.reporting.projector.as_of import project_excerpt, project_until_position
 from services.reporting.projector.fingerprint import FingerprintCache
+from services.reporting.queries.log.cluster_excerpt import read_cluster_excerpt
 from thidua.audit.log_position import MomentError, read_moment
 from thidua.errors import RejectError, RetryError
 lazy from services.archive.store import SealedLog
 
 MAX_CACHED: Final = 4
-MAX_REBUILT_ENTRIES: Final = 100_000
-"""The highest position that a request may rebuild; more needs too much time and memory, so use ``thidua replay``."""
 WAIT_SECONDS: Final = 10.0
 
-_REQUESTED_AS_OF: Final[ContextVar[str | None]] = ContextVar("as_of", default=None)
+
+class _AsOf(NamedTuple):
+    """A request's ``as_of``, and the cluster in its path as ``<authority>/<cluster>``, if it has one."""
+
+    moment: str
+    cluster: str | None
+
+
+_REQUESTED_AS_OF: Final[ContextVar[_AsOf | None]] = ContextVar("as_of", default=None)
 
 
 class InvalidAsOfError(RejectError):
-    """The error raised when the log position ``as_of`` is not in the archive, or is too large to replay during a request."""
+    """The error raised when the log position ``as_of`` is not in the archive."""
 
     def __init__(self, given: str) -> None:
         super().__init__(given)
@@ -53,6 +61,7 @@ class StillRebuildingError(RetryError):
 
 
 async def capture_as_of_parameter(
+    request: Request,
     as_of: Annotated[
         str | None,
         Query(
@@ -64,7 +73,9 @@ async def capture_as_of_parameter(
     ] = None,
 ) -> None:
     """Store the current request's ``as_of`` parameter."""
-    _REQUESTED_AS_OF.set(as_of)
+    path = request.path_params
+    cluster = f"{path['authority']}/{path['cluster']}" if "cluster" in path else None
+    _REQUESTED_AS_OF.set(_AsOf(as_of, cluster) if as_of else None)
 
 
 @dataclass(slots=True)
@@ -79,7 +90,8 @@ class ReadModelProvider:
     """
     A provider of read models for a request: the live ones, or ones rebuilt up to its ``as_of`` position.
 
-    At most ``MAX_CACHED`` historical databases are cached, and only one is rebuilt at a time.
+    A request about one cluster replays only the entries that concern it. At most ``MAX_CACHED`` historical
+    databases are cached. One cluster and one whole log are rebuilt at a time, so that neither waits for the other.
     """
 
     def __init__(
@@ -87,18 +99,16 @@ class ReadModelProvider:
         live: Engine,
         archive: SealedLog,
         papers: PaperComparison | None = None,
-        *,
-        most_entries: int = MAX_REBUILT_ENTRIES,
     ) -> None:
         self.live = live
         self._papers = papers
         self.figures = FingerprintCache()
         self._archive = archive
         self._takedowns = PendingTakedowns(archive)
-        self._most_entries = most_entries
-        self._cache: OrderedDict[int, _CachedDatabase] = OrderedDict()
+        self._cache: OrderedDict[tuple[int, str | None], _CachedDatabase] = OrderedDict()
         self._cache_lock = threading.Lock()
-        self._build_lock = threading.Lock()
+        self._whole_log_lock = threading.Lock()
+        self._cluster_lock = threading.Lock()
         self._mask: tuple[object, TextMask] = (None, TextMask())
 
     @contextmanager
@@ -124,10 +134,10 @@ class ReadModelProvider:
         for another request times out.
         """
         as_of = _REQUESTED_AS_OF.get()
-        if not as_of:
+        if as_of is None:
             yield self.live
             return
-        cached = self._acquire_database(self._resolve_position(as_of))
+        cached = self._acquire_database(self._resolve_position(as_of.moment), as_of.cluster)
         try:
             with _lock_with_timeout(cached.lock):
                 yield cached.engine
@@ -136,7 +146,7 @@ class ReadModelProvider:
 
     def can_rebuild(self, position: int) -> bool:
         """Return whether a request may give this position as ``as_of``."""
-        return 1 <= position <= min(self._archive.position, self._most_entries)
+        return 1 <= position <= self._archive.position
 
     def dispose(self) -> None:
         """Release all cached databases."""
@@ -181,33 +191,46 @@ class ReadModelProvider:
                 position = min(log_position_at_time(read, moment), newest.size)
         if not 1 <= position <= newest.size:
             raise InvalidAsOfError(as_of)
-        if position > self._most_entries:
-            message = f"as_of={as_of} (> {self._most_entries}: thidua replay)"
-            raise InvalidAsOfError(message)
         return position
 
-    def _acquire_database(self, position: int) -> _CachedDatabase:
-        if (cached := self._acquire_cached(position)) is not None:
+    def _acquire_database(self, position: int, cluster: str | None) -> _CachedDatabase:
+        key = position, cluster
+        if (cached := self._acquire_cached(key)) is not None:
             return cached
-        with _lock_with_timeout(self._build_lock):
+        with _lock_with_timeout(self._cluster_lock if cluster else self._whole_log_lock):
             # The previous holder of the lock may have built the same position.
-            if (cached := self._acquire_cached(position)) is not None:
+            if (cached := self._acquire_cached(key)) is not None:
                 return cached
-            files = self._archive.tile_folder()
-            engine = built_as_of(
-                lambda after, most: list(files.entries(after, after + most)), position
-            )
+            engine = open_temporary_engine()
+            try:
+                self._rebuild(engine, position, cluster)
+            except BaseException:
+                engine.dispose()
+                raise
             with self._cache_lock:
-                cached = self._cache[position] = _CachedDatabase(engine, users=1)
+                cached = self._cache[key] = _CachedDatabase(engine, users=1)
                 while len(self._cache) > MAX_CACHED:
                     self._evict_oldest()
             return cached
 
-    def _acquire_cached(self, position: int) -> _CachedDatabase | None:
+    def _rebuild(self, engine: Engine, position: int, cluster: str | None) -> None:
+        files = self._archive.tile_folder()
+        excerpt = None
+        if cluster is not None:
+            with suppress(NoReadModelsError), read_snapshot(self.live) as read:
+                excerpt = read_cluster_excerpt(read, cluster, position, files)
+        if excerpt is None:
+            project_until_position(
+                engine, lambda after, most: list(files.entries(after, after + most)), position
+            )
+        else:
+            project_excerpt(engine, excerpt.entries, excerpt.last)
+
+    def _acquire_cached(self, key: tuple[int, str | None]) -> _CachedDatabase | None:
         with self._cache_lock:
-            cached = self._cache.get(position)
+            cached = self._cache.get(key)
             if cached is not None:
-                self._cache.move_to_end(position)
+                self._cache.move_to_end(key)
                 cached.users += 1
             return cached
 

@@ -6,6 +6,7 @@ generation is live, and another may be built alongside it. Readers look up the l
 request.
 """
 
+import sqlite3
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -110,6 +111,22 @@ def open_engine(url: str) -> Engine:
         engine = create_engine(parsed.set(drivername="sqlite"), **options)
         event.listen(engine, "connect", _prepare_sqlite)
         event.listen(engine, "begin", _begin_sqlite)
+    return engine
+
+
+def open_temporary_engine() -> Engine:
+    """
+    Create an engine for a private SQLite database, which only one thread at a time may use.
+
+    What exceeds its page cache moves to a nameless file in ``TMPDIR`` or ``/var/tmp``, so its memory is bounded.
+    """
+    engine = create_engine(
+        "sqlite://",
+        poolclass=StaticPool,
+        creator=lambda: sqlite3.connect("", check_same_thread=False),
+    )
+    event.listen(engine, "connect", _prepare_sqlite)
+    event.listen(engine, "begin", _begin_sqlite)
     return engine
 
 

@@ -21,6 +21,7 @@ Key = tuple[Any, ...]
 
 _MAX_PRELOADED_ROWS: Final = 5_000
 _MAX_CACHED_ROWS: Final = 2 * _MAX_PRELOADED_ROWS
+_MAX_CACHED_IN_ALL_TABLES: Final = 3 * _MAX_CACHED_ROWS
 _MISSING: Final[Any] = object()
 
 
@@ -103,6 +104,10 @@ class BufferedRows:
             store.flush(self._batch_connection)
         for store in self._stores.values():
             store.limit_cache()
+        # In a long log, dozens of tables would each come near their own limit.
+        stores = self._stores.values()
+        while sum(len(store.cache) for store in stores) > _MAX_CACHED_IN_ALL_TABLES:
+            max(stores, key=lambda store: len(store.cache)).evict()
 
     def clear_cache(self) -> None:
         """Discard all cached rows and pending changes, for example after a rollback."""
@@ -216,9 +221,12 @@ class _TableCache:
     def limit_cache(self) -> None:
         """Clear the cache if it exceeds its size limit. Evicted rows are reloaded on demand."""
         if len(self.cache) > _MAX_CACHED_ROWS:
-            self.cache.clear()
-            self._indexes.clear()
-            self.is_fully_loaded = False
+            self.evict()
+
+    def evict(self) -> None:
+        self.cache.clear()
+        self._indexes.clear()
+        self.is_fully_loaded = False
 
     def clear_cache(self) -> None:
         self.cache.clear()

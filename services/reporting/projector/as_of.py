@@ -1,18 +1,20 @@
-"""In-memory read models as of an earlier log position, for pages requested with ``?as_of=`` and for a document's earlier versions."""
+"""Temporary read models as of an earlier log position, for pages requested with ``?as_of=`` and for a document's earlier versions."""
 
 import sys
 from collections import deque
 from collections.abc import Generator, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from itertools import batched
 from typing import Final
 
 lazy from sqlalchemy import Engine
 
-from services.reporting.engine.database import open_engine, write_transaction
+from services.reporting.engine.database import advance_position, open_engine, write_transaction
 from services.reporting.engine.empty_tables import copy_empty_tables
-from services.reporting.engine.rows import BufferedRows
+from services.reporting.engine.rows import BufferedRows, Row
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projections.catalogue import ALL
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projector.live import Projector
 from services.reporting.projector.rebuild import BATCH_SIZE, PageReader
 from thidua.errors import LogCorruptError
@@ -33,7 +35,7 @@ def read_models_as_of(
     """
     engine = open_engine("sqlite://")
     try:
-        _project_until_position(engine, pages, position, projections)
+        project_until_position(engine, pages, position, projections)
     except BaseException:
         engine.dispose()
         raise
@@ -53,9 +55,7 @@ def replay_excerpt(
     """
     excerpt = list(entries)
     with scratch_engine() as engine:
-        projector = Projector(engine, most_parked=sys.maxsize, is_excerpt=True)
-        copy_empty_tables(engine, projector.plan.version)
-        projector.start()
+        projector = _start_excerpt(engine)
         for stop in stops:
             projector.apply([entry for entry in excerpt if entry[0] <= stop])
             if planned and stop == planned[-1].position:
@@ -82,9 +82,35 @@ def scratch_engine() -> Iterator[Engine]:
         _IDLE_ENGINES.append(engine)
 
 
-def _project_until_position(
-    engine: Engine, pages: PageReader, position: int, projections: Iterable[Projection]
+def project_excerpt(engine: Engine, entries: Iterable[tuple[int, bytes]], last: Row) -> None:
+    """
+    Fill a private database with the read models of only these *entries*.
+
+    *last* is the timeline's row of the position that they stand for. Pages take their date from it.
+    """
+    projector = _start_excerpt(engine)
+    for batch in batched(entries, BATCH_SIZE, strict=False):
+        projector.apply(batch)
+    if projector.position < last["position"]:
+        rows = BufferedRows(projector.generation.number, projector.plan.tables)
+        with write_transaction(engine) as connection:
+            advance_position(connection, projector.generation, projector.position, last["position"])
+            rows.use_connection(connection)
+            rows.put(timeline, **last)
+            rows.flush()
+
+
+def _start_excerpt(engine: Engine) -> Projector:
+    projector = Projector(engine, most_parked=sys.maxsize, is_excerpt=True)
+    copy_empty_tables(engine, projector.plan.version)
+    projector.start()
+    return projector
+
+
+def project_until_position(
+    engine: Engine, pages: PageReader, position: int, projections: Iterable[Projection] = ALL
 ) -> None:
+    """Fill a private database with the read models of the first *position* entries."""
     projector = Projector(engine, projections)
     copy_empty_tables(engine, projector.plan.version)
     projector.start()

@@ -3,7 +3,7 @@
 import os
 import stat
 from collections.abc import Iterable, Iterator
-from itertools import pairwise
+from itertools import groupby, pairwise
 from pathlib import Path
 from typing import Final
 
@@ -164,6 +164,13 @@ class TileFolder:
             for position, entry in enumerate(bundle, before + 1):
                 if after < position <= end:
                     yield position, entry
+
+    def entries_at(self, positions: Iterable[int]) -> Iterator[tuple[int, bytes]]:
+        """Yield the position and bytes of the entries at *positions* in log order, reading each bundle once."""
+        for index, wanted in groupby(sorted(positions), lambda position: (position - 1) // WIDTH):
+            bundle = self.bundle(index)
+            for position in wanted:
+                yield position, bundle[(position - 1) % WIDTH]
 
     def leaf(self, position: int) -> bytes:
         """Return the stored Merkle leaf hash of the entry at a log position."""

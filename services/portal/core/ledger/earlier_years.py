@@ -7,18 +7,17 @@ cycle's entries. The entries themselves are read from the archive.
 
 import threading
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import groupby
 from typing import Any
 
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import Folded, touched
 from thidua.log.entry import read_entry
-from thidua.tlog.tiles import WIDTH, TileFolder
 lazy from services.reporting.engine.withholding import TextMask
 lazy from services.reporting.queries.log.subject_index import SubjectIndex
 lazy from thidua.contracts import Event
 lazy from thidua.deciding import Judge
+lazy from thidua.tlog.tiles import TileFolder
 
 
 class LazyCycleStateLoader:
@@ -75,13 +74,8 @@ class LazyCycleStateLoader:
                     fold.apply(event, subjects)
 
     def _read_events(self, positions: Iterable[int]) -> Iterator[tuple[int, Event]]:
-        for number, bundle_positions in groupby(
-            sorted(positions), lambda position: (position - 1) // WIDTH
-        ):
-            bundle = self._files.bundle(number)
-            for position in bundle_positions:
-                entry = read_entry(position, bundle[(position - 1) % WIDTH])
-                yield position, self._mask.mask_event(recorded_event(entry))
+        for position, raw in self._files.entries_at(positions):
+            yield position, self._mask.mask_event(recorded_event(read_entry(position, raw)))
 
 
 class _LazyCycleStates(Mapping[str, Any]):

@@ -9,6 +9,7 @@ from html import unescape
 from pathlib import Path
 
 import pytest
+from fastapi import Request
 lazy import httpx
 lazy from fastapi import FastAPI
 lazy from sqlalchemy import Engine
@@ -24,7 +25,6 @@ from services.archive.store import SealedLog
 from services.portal.core.desk.request_context import ROOT as DESK
 from services.portal.core.history_cache import (
     MAX_CACHED,
-    InvalidAsOfError,
     ReadModelProvider,
     capture_as_of_parameter,
 )
@@ -240,20 +240,18 @@ async def test_a_moment_that_the_log_does_not_have_is_not_found(
 async def test_few_earlier_moments_are_kept_and_none_is_taken_from_its_reader(
     engine_2020: Engine, sealed: Path
 ) -> None:
-    read_models = ReadModelProvider(engine_2020, SealedLog(sealed), most_entries=100)
-    await capture_as_of_parameter("50")
+    read_models = ReadModelProvider(engine_2020, SealedLog(sealed))
+    request = Request({"type": "http", "path_params": {}})
+    await capture_as_of_parameter(request, "50")
     with read_models.open_snapshot() as read:
         for position in range(1, MAX_CACHED + 3):
-            await capture_as_of_parameter(str(position))
+            await capture_as_of_parameter(request, str(position))
             with read_models.open_snapshot() as other:
                 assert other.position == position
         assert len(read_models._cache) == MAX_CACHED
         assert read.position == 50
         assert len(read.rows(timeline)) == 50
-    await capture_as_of_parameter("101")
-    with pytest.raises(InvalidAsOfError, match="thidua replay"), read_models.open_snapshot():
-        pass
-    await capture_as_of_parameter(None)
+    await capture_as_of_parameter(request, None)
     read_models.dispose()
 
 

@@ -12,7 +12,7 @@ from services.reporting.engine.withholding import WITHHELD
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import OpenDesk, seed_lines, stopped_before
 from tests.portal.support.sites import followed, seal, site_on
-from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, Entries
+from tests.reporting.entries import AUTHORITY, MINISTRY, Entries
 from tests.reporting.year import founding
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import Publisher
@@ -159,20 +159,6 @@ async def test_only_an_entry_of_an_open_year_has_buttons(desk):
         assert (await open_entry(client, opened)).buttons == [opened]
         for position in (1, first_of(feed, "unit-registered")["position"]):
             assert (await open_entry(client, position)).buttons == []
-
-
-async def test_no_button_asks_for_more_than_the_site_rebuilds(log, tmp_path, visit, monkeypatch):
-    log.publish_event("/units/LCA", REPORT)
-    log.publish_event("/units/LCA", REPORT)
-    limit = len(log.raw) - 2
-    with followed(log, tmp_path) as engine:
-        site = site_on(engine, seal(log, tmp_path / "archive"))
-        monkeypatch.setattr(site.state.read_models, "_most_entries", limit)
-        async with visit(site) as client:
-            assert (await open_entry(client, limit + 1)).buttons == [limit]
-            assert (await open_entry(client, limit + 2)).buttons == []
-            assert (await client.get(f"/nam/{CYCLE}?as_of={limit}")).status_code == 200
-            assert (await client.get(f"/nam/{CYCLE}?as_of={limit + 1}")).status_code != 200
 
 
 async def test_a_cause_counts_only_if_a_service_names_it(log, serve, monkeypatch):
