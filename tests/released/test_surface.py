@@ -11,7 +11,7 @@ from tests.released.surface import surface
 
 pytestmark = pytest.mark.slow
 
-ACCEPTED = ()
+ACCEPTED = ("--give-up was value, is value many", "--resend was value, is value many")
 """The ends of the messages about intended breaks. The changelog has an upgrade step for each."""
 
 

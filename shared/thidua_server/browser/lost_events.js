@@ -67,7 +67,8 @@ export const dismissLost = (origin, eventId) => update(outboxId(origin, eventId)
 export async function resendLost(origin, eventId, kid) {
   const item = await kept("outbox", outboxId(origin, eventId));
   if (item?.state !== "lost") return;
-  const { seen: _, ...event } = item.event;
+  const event = { ...item.event };
+  delete event.seen;
   const pending = { state: "waiting", token: null, hash: null, earlier: [], wasLost: false, wasResent: true };
   await keep("outbox", { ...item, ...pending, kid, event });
 }

@@ -183,7 +183,7 @@ def _describe_results(ending: Ending) -> Iterator[str]:
 
 def _describe_result(event: Event) -> str | None:
     match event.data:
-        case u.RankingConsolidated(version=version, rows=rows):
+        case u.RankingConsolidatedV3(version=version, rows=rows):
             order = ", ".join(f"{row.rank}. {row.unit} {row.total}" for row in rows)
             return both(f"xếp hạng, bản {version}: {order}", f"ranking, version {version}: {order}")
         case b.BallotClosed(ballot=ballot, reason="deadline"):

@@ -10,6 +10,7 @@ import pytest
 
 from services.common.installation.door_key_files import public_key_in
 from services.tools.backing_up.encrypted_keys import open_keys_copy
+from tests.support.killed import KILLED_AT
 from tests.support.waiting import PATIENCE
 from tests.tools.running.serve.keys import register_key
 from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
@@ -21,14 +22,6 @@ pytestmark = pytest.mark.system
 OLD = "ruộng bậc thang mùa nước đổ ải"
 NEW = "đồi chè trung du sau cơn mưa rào"
 KEYS = "secrets/founding/keys"
-KILLED_AT = """
-import importlib, os, signal, sys
-from thidua.cli.app import main
-
-module, name = sys.argv.pop(1).split(":")
-setattr(importlib.import_module(module), name, lambda *_, **__: os.kill(os.getpid(), signal.SIGKILL))
-main()
-"""
 
 
 @pytest.fixture(scope="module")

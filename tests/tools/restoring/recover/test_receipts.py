@@ -13,8 +13,8 @@ from types import SimpleNamespace
 import httpx
 import pytest
 
+from tests.support.killed import KILLED_AT
 from tests.support.waiting import wait_until
-from tests.tools.restoring.recover.test_recover import KILLED_AT
 from tests.tools.running.serve.keys import register_key
 from tests.tools.running.serve.recovery import root_publisher
 from tests.tools.running.serve.running import (

@@ -29,6 +29,7 @@ from tests.bench.baseline import Baseline
 from tests.bench.serving import prepare_data_folder, serving
 from tests.bench.starting import THIDUA
 from tests.support.clock import real_now
+from tests.support.killed import KILLED_AT
 from tests.support.paths import THREE
 from tests.support.waiting import wait_until
 from tests.tools.running.serve.keys import register_key
@@ -61,14 +62,6 @@ FUTURE, OLDER, NEWEST = (
 )
 CLERK = f"{AUTHORITY}/van-thu"
 TLS = "THIDUA_TLS_CERTIFICATE=chain.pem\n"
-KILLED_AT = """
-import importlib, os, signal, sys
-from thidua.cli.app import main
-
-module, name = sys.argv.pop(1).split(":")
-setattr(importlib.import_module(module), name, lambda *_, **__: os.kill(os.getpid(), signal.SIGKILL))
-main()
-"""
 
 
 def rewrite_manifest(backup, change):
