@@ -13,6 +13,7 @@ from typing import Annotated
 from pydantic import AfterValidator, AwareDatetime, BaseModel, ConfigDict, Field, WrapSerializer
 
 __all__ = [
+    "Award",
     "Ballot",
     "CitedFile",
     "Officer",
@@ -25,6 +26,7 @@ __all__ = [
     "ScoreReason",
     "Signature",
     "Task",
+    "Unit",
 ]
 
 
@@ -169,6 +171,28 @@ class Officers(_Whole):
     chair: Officer | None = None
     deputies: tuple[Officer, ...] = ()
     history: tuple[Officer, ...] = ()
+
+
+class Award(_Model):
+    """An award in force. ``reward`` is in đồng. An ``imported`` one has no ``cluster``, ``code`` or ``reward``."""
+
+    year: int
+    title: str
+    cluster: str | None = None
+    code: str | None = None
+    recipient: str = "unit"
+    decision: str | None = None
+    decided_on: date | None = None
+    reward: int | None = None
+    imported: bool = False
+
+
+class Unit(_Model):
+    """A unit with its ``awards`` of all years. ``ended`` is the first day on which it no longer exists."""
+
+    unit: str
+    ended: date | None = None
+    awards: tuple[Award, ...] = ()
 
 
 class Signature(_Model):

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 from thidua.clock import local_day
 
-TABLES = ("ranking", "reports", "votes", "signatures")
+TABLES = ("ranking", "reports", "votes", "signatures", "awards", "officers")
 
 
 def read_table(folder, name):
@@ -26,8 +26,9 @@ def sums(rows, column, *by):
 def compare_sums(folder, api):
     """Yield the name of each sum, its value in the export, and the site's. *api* returns the data of an address."""
     tables = {name: read_table(folder, name) for name in TABLES}
+    comparisons = (_ranking, _reports, _votes, _signatures, _awards, _officers)
     for cycle in (one["cycle"] for one in api("/v1/cycles") if one["opened"]):
-        for name, compare in zip(TABLES, (_ranking, _reports, _votes, _signatures), strict=True):
+        for name, compare in zip(TABLES, comparisons, strict=True):
             rows = [
                 row
                 for row in tables[name]
@@ -35,6 +36,21 @@ def compare_sums(folder, api):
             ]
             for what, exported, shown in compare(rows, api, f"/v1/cycles/{cycle}"):
                 yield f"{cycle} {name}: {what}", exported, _without_zeros(shown)
+
+
+def _awards(rows, api, year):
+    commended = [one for one in api(f"{year}/commendations") if one["state"] == "decided"]
+    shown = Counter()
+    for one in (*(row for row in api(f"{year}/awards")["rows"] if row["paid"]), *commended):
+        shown[one["unit"], one["award"]] += Decimal(one["reward"] or 0)
+    yield "reward", sums(rows, "reward", "unit", "code"), shown
+
+
+def _officers(rows, api, year):
+    officers = api(f"{year}/officers")
+    held = filter(None, (officers["chair"], *officers["deputies"]))
+    shown = Counter((one["unit"], one["office"]) for one in held)
+    yield "seats", dict(Counter((row["unit"], row["office"]) for row in rows)), shown
 
 
 def _ranking(rows, api, year):

@@ -59,6 +59,24 @@ def test_the_workbook_has_numbers_and_dates_instead_of_text(seed_export):
     assert isinstance(rows["reports"]["submitted_on"], datetime)
 
 
+def test_imported_awards_and_the_officers_of_unopened_years_are_in_force(tmp_path):
+    carried = first(b.OfficerCarriedOver)
+    award = {"unit": "LCA", "year": 2010, "reference": "bk", "title_vi": "Bằng khen", "basis": "Sổ"}
+    lines = list(YEAR.lines)
+    imported = changed(carried, type=u.AwardImportedV2.TYPE, subject="BVHTTDL", data=award)
+    lines.insert(lines.index(carried), imported)
+
+    out = exported(archive_of(tmp_path, lines), tmp_path)
+
+    [row] = (one for one in read_table(out, "awards") if not one["cluster"])
+    assert (row["unit"], row["year"], row["title"]) == ("LCA", "2010", "Bằng khen")
+    chairs = (one for one in read_table(out, "officers") if one["office"] == "chair")
+    assert [(one["year"], one["status"]) for one in chairs] == [
+        ("2020", "carried-over"),
+        ("2021", "recognised"),
+    ]
+
+
 def test_a_corrected_vote_counts_once_and_only_while_its_result_stands(tmp_path):
     vote = first(b.VoteCast)
     ballot = vote.data["ballot"]

@@ -1,11 +1,12 @@
 """
-Four tables of what is in force, for analysts. A plain sum over one of them equals the site's total.
+The tables of what is in force, for analysts. A plain sum over one of them equals the site's total.
 
 They are built from the read API's queries and never stored. The manual promises their columns.
 """
 
 from collections import Counter
 from collections.abc import Callable, Iterator
+from dataclasses import asdict
 from typing import Any, Final
 
 from sqlalchemy import Column, MetaData, Table
@@ -20,7 +21,9 @@ from services.reporting.engine.columns import (
     text_column,
 )
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.projections.year.cycles import Cycle, all_cycles
+from services.reporting.queries.awards.unit_awards import list_unit_awards
+from services.reporting.queries.officers.seats import read_officers
 from services.reporting.queries.pledge.pledge_queries import find_pledge
 from services.reporting.queries.progress import PERIOD_REPORT
 from services.reporting.queries.registry.unit_queries import get_name_lookup
@@ -135,28 +138,77 @@ SIGNATURES: Final = _define(
     date_column("answered_on", "ngày trả lời", "day of the answer"),
     integer_column("signed", "1 nếu đã ký, 0 nếu không", "1 if signed, otherwise 0"),
 )
+AWARDS: Final = _define(
+    "awards",
+    "Các danh hiệu, hình thức khen thưởng còn hiệu lực, kể cả nhập từ hồ sơ",
+    "The awards in force, including imported ones",
+    code_column(
+        "code",
+        "mã trong quy định; để trống nếu nhập từ hồ sơ",
+        "code in the regulation; empty if imported",
+    ),
+    text_column("title", "tên danh hiệu, hình thức khen thưởng", "name of the award"),
+    code_column(
+        "recipient",
+        "unit (đơn vị), hoặc tập thể, cá nhân thuộc đơn vị",
+        "unit, or the kind of recipient within it",
+    ),
+    text_column("decision", "số quyết định", "number of the decision"),
+    date_column("decided_on"),
+    integer_column(
+        "reward",
+        "tiền thưởng (đồng); để trống nếu sổ không ghi",
+        "reward in đồng; empty if the log has none",
+    ),
+    boolean_column(
+        "imported", "nhập từ hồ sơ của cơ quan chủ trì", "imported from the authority's records"
+    ),
+)
+OFFICERS: Final = _define(
+    "officers",
+    "Cụm trưởng, Cụm phó của từng năm, kể cả nhập từ hồ sơ",
+    "Each year's chair and deputies, including those entered from records",
+    code_column("office", "chair (Cụm trưởng) hoặc deputy (Cụm phó)", "chair or deputy"),
+    code_column(
+        "status",
+        "như elected (được bầu), recognised (đã công nhận), carried-over (nhập từ hồ sơ)",
+        "such as elected, recognised or carried-over",
+    ),
+)
 
 
 def read_current_tables(read: ReadSnapshot) -> list[tuple[Table, list[Row]]]:
-    """Return each table with the rows of every opened year, in the order of authority, cluster and year."""
-    cycles = [cycle for cycle in all_cycles(read) if cycle.opened]
-    cycles.sort(key=lambda cycle: (cycle.authority, cycle.cluster, cycle.year))
+    """Return each table with its rows, in the order of authority, cluster and year. Awards are ordered without the cluster."""
+    known = sorted(all_cycles(read), key=lambda one: (one.authority, one.cluster, one.year))
+    opened = [cycle for cycle in known if cycle.opened]
+    tables = {
+        RANKING: _by_year(read, opened, _ranking_rows),
+        REPORTS: _by_year(read, opened, _report_rows),
+        VOTES: _by_year(read, opened, _vote_rows),
+        SIGNATURES: _by_year(read, opened, _signature_rows),
+        AWARDS: map(asdict, list_unit_awards(read)),
+        # A year has its officers before it is opened.
+        OFFICERS: _by_year(read, known, _officer_rows),
+    }
     names = get_name_lookup(read)
-    tables = []
-    for table, list_rows in _QUERIES.items():
-        rows: list[Row] = [
-            {
-                "authority": cycle.authority,
-                "cluster": cycle.cluster,
-                "year": cycle.year,
-                "unit_name": names.short_name(row["unit"]),
-                **row,
-            }
-            for cycle in cycles
-            for row in list_rows(read, cycle.cycle)
-        ]
-        tables.append((table, rows))
-    return tables
+    return [
+        (table, [{**row, "unit_name": names.short_name(row["unit"])} for row in rows])
+        for table, rows in tables.items()
+    ]
+
+
+def _by_year(
+    read: ReadSnapshot, cycles: list[Cycle], list_rows: Callable[[ReadSnapshot, str], Iterator[Row]]
+) -> Iterator[Row]:
+    for cycle in cycles:
+        year = {"authority": cycle.authority, "cluster": cycle.cluster, "year": cycle.year}
+        yield from ({**year, **row} for row in list_rows(read, cycle.cycle))
+
+
+def _officer_rows(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
+    officers = read_officers(read, cycle)
+    for step in filter(None, (officers.chair, *officers.deputies)):
+        yield {"unit": step.unit, "office": step.office, "status": step.status}
 
 
 def _ranking_rows(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
@@ -241,11 +293,3 @@ def _signature_rows(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
 
 def _day(instant: str | None) -> str | None:
     return None if instant is None else local_day(parse_instant(instant)).isoformat()
-
-
-_QUERIES: Final[dict[Table, Callable[[ReadSnapshot, str], Iterator[Row]]]] = {
-    RANKING: _ranking_rows,
-    REPORTS: _report_rows,
-    VOTES: _vote_rows,
-    SIGNATURES: _signature_rows,
-}

@@ -148,6 +148,10 @@ class AsyncClient:
         """Do what :meth:`Client.read_officers` does."""
         return await self._run(lambda: self._client.read_officers(subject, as_of=as_of))
 
+    async def read_unit(self, unit: str | None = None, *, as_of: AsOf = None) -> reads.Unit:
+        """Do what :meth:`Client.read_unit` does."""
+        return await self._run(lambda: self._client.read_unit(unit, as_of=as_of))
+
     async def read_pledge(self, subject: str, *, as_of: AsOf = None) -> reads.Pledge | None:
         """Do what :meth:`Client.read_pledge` does."""
         return await self._run(lambda: self._client.read_pledge(subject, as_of=as_of))

@@ -302,6 +302,10 @@ class Client:
         """Return the chair and the deputies of the year *subject*."""
         return self._read_typed(routes.OFFICERS, query_of(as_of), subject=subject)
 
+    def read_unit(self, unit: str | None = None, *, as_of: AsOf = None) -> reads.Unit:
+        """Return a *unit*, by default this client's, with its awards."""
+        return self._read_typed(routes.UNIT, query_of(as_of), unit=unit or self.unit)
+
     def read_pledge(self, subject: str, *, as_of: AsOf = None) -> reads.Pledge | None:
         """Return the pledge of the year *subject*, or ``None`` until it has been drafted."""
         return self._read_typed(routes.PLEDGE, query_of(as_of), subject=subject)

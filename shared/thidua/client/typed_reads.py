@@ -105,3 +105,4 @@ BALLOTS: Final = Route[reads.Rows[reads.Ballot]](
 OFFICERS: Final = Route[reads.Officers](_YEAR + "/officers", reads.Officers)
 PLEDGE: Final = Route[reads.Pledge | None](_YEAR + "/pledge", reads.Pledge | None, _pledge)
 TASKS: Final = Route[reads.Rows[reads.Task]]("/v1/units/{unit}/tasks", tuple[reads.Task, ...])
+UNIT: Final = Route[reads.Unit]("/v1/units/{unit}", reads.Unit)

@@ -102,6 +102,10 @@ class FakeClient(Client):
         """Set what ``read_tasks`` returns for a *unit*, by default this client's."""
         self._answer_typed(routes.TASKS, tasks, unit=unit or self.unit)
 
+    def answer_unit(self, unit: reads.Unit) -> None:
+        """Set what ``read_unit`` returns for this unit."""
+        self._answer_typed(routes.UNIT, unit, unit=unit.unit)
+
     def _answer_typed(self, route: routes.Route[Any], data: object, **parts: str) -> None:
         self.answer(route.path(**parts), route.dump(data))
 

@@ -179,9 +179,12 @@ def test_the_fake_returns_the_typed_results_that_it_is_given(site):
 
     fake.answer_year(YEAR, **results)
     fake.answer_tasks(*real.read_tasks())
+    fake.answer_unit(real.read_unit())
 
     assert {name: getattr(fake, f"read_{name}")(YEAR) for name in names} == results
     assert fake.read_tasks() == real.read_tasks() != ()
+    assert fake.read_unit() == real.read_unit()
+    assert [one.year for one in fake.read_unit().awards] == [2020]
 
 
 def test_a_site_that_lags_gives_no_stale_result_but_one_that_lost_the_event_answers(fake):

@@ -1,5 +1,6 @@
 """The routes of units and clusters."""
 
+from dataclasses import dataclass, fields
 from operator import attrgetter, itemgetter
 from pathlib import Path
 from typing import Any, Final, NamedTuple
@@ -27,6 +28,7 @@ from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.queries.awards.award_queries import Award, read_awards
 from services.reporting.queries.awards.title_holders import current_title_holders
+from services.reporting.queries.awards.unit_awards import UnitAward, list_unit_awards
 from services.reporting.queries.officers.seats import officers_by_year
 from services.reporting.queries.registry.members import (
     list_cluster_members,
@@ -46,6 +48,13 @@ from services.reporting.queries.registry.unit_queries import (
 UNITS_PER_PAGE: Final = 100
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class UnitWithAwards(Unit):
+    """A unit with its awards in force, including imported ones."""
+
+    awards: list[UnitAward]
+
+
 def _api(site: Site) -> APIRouter:
     routes = APIRouter()
 
@@ -57,10 +66,13 @@ def _api(site: Site) -> APIRouter:
             return site.answer(read, by_code)
 
     @routes.get("/units/{code}", summary="Một đơn vị và lịch sử / one unit with its history")
-    def unit(code: given.Code) -> Answer[Unit]:
-        """Return a unit's name history, mergers, memberships and delegates."""
+    def unit(code: given.Code) -> Answer[UnitWithAwards]:
+        """Return a unit's name history, mergers, memberships, delegates and awards."""
         with site.read_models.open_snapshot() as read:
-            return site.answer(read, require_found(find_unit(read, code), code))
+            found = require_found(find_unit(read, code), code)
+            known = {one.name: getattr(found, one.name) for one in fields(found)}
+            awards = list_unit_awards(read, unit=code)
+            return site.answer(read, UnitWithAwards(**known, awards=awards))
 
     @routes.get("/clusters", summary="Các cụm thi đua / clusters")
     def clusters() -> Answer[list[dict[str, Any]]]:

@@ -65,16 +65,16 @@ class StatisticsLine:
     reward_before: int | None = None
 
 
-def award_counts(read: ReadSnapshot) -> list[AwardCount]:
-    """Return the awards in force of all years. An imported award that the log also decided is left to the log."""
-    decided = list(_decided_awards(read))
-    counts = [one for one, row in decided if row["state"] == "decided"]
+def awards_in_force(read: ReadSnapshot, **equals: str) -> list[tuple[AwardCount, Row]]:
+    """Return each award in force with its row. An imported award that the log also decided is left to the log."""
+    decided = list(_decided_awards(read, **equals))
+    in_force = [(one, row) for one, row in decided if row["state"] == "decided"]
     unmatched = defaultdict(list)
     for one, row in decided:
         if one.who == "unit":
             unmatched[one.office].append((one, row))
-    authority_of = {row["unit"]: row["authority"] for row in read.rows(units)}
-    for row in read.rows(imported_awards):
+    authority_of = {row["unit"]: row["authority"] for row in read.rows(units, **equals)}
+    for row in read.rows(imported_awards, **equals):
         unit, reading = row["unit"], imported_award_year(read, row)
         one = _count_of(authority_of.get(unit, ""), row, reading)
         if twin := next(
@@ -82,10 +82,16 @@ def award_counts(read: ReadSnapshot) -> list[AwardCount]:
         ):
             unmatched[unit].remove(twin)
         else:
-            counts.append(
-                one._replace(title=row["title_vi"], who="unit", number=1, is_imported=True)
-            )
-    for cycle in sorted({row["cycle"] for _, row in decided if "who" not in row}):
+            imported = one._replace(title=row["title_vi"], who="unit", number=1, is_imported=True)
+            in_force.append((imported, row))
+    return in_force
+
+
+def award_counts(read: ReadSnapshot) -> list[AwardCount]:
+    """Return the awards in force of all years, with the offices' own."""
+    counts = [one for one, _ in awards_in_force(read)]
+    conferred = read.values(awards, "cycle", "decision")
+    for cycle in sorted({cycle for cycle, decision in conferred if decision is not None}):
         authority, cluster, year = cycle.split("/")
         kind = cluster_year_kind(read, authority, cluster, int(year))
         ranked = sorted({row["unit"] for row in read.rows(standings, cycle=cycle)})
@@ -159,10 +165,10 @@ def _add(total: int | None, amount: int | None) -> int | None:
     return total if amount is None else (total or 0) + amount
 
 
-def _decided_awards(read: ReadSnapshot) -> Iterator[tuple[AwardCount, Row]]:
+def _decided_awards(read: ReadSnapshot, **equals: str) -> Iterator[tuple[AwardCount, Row]]:
     """Yield each yearly award and commendation that was conferred, even if it has ended since, with its row."""
     names: dict[str, dict[str, str]] = {}
-    for row in (*read.rows(awards), *read.rows(commendations)):
+    for row in (*read.rows(awards, **equals), *read.rows(commendations, **equals)):
         if row["decision"] is not None:
             cycle, code = row["cycle"], row["award"]
             if cycle not in names:
