@@ -378,6 +378,7 @@ services:
       # At boot, Docker ignores depends_on.
       THIDUA_START_AFTER: projector:8000 archive:8000
       THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-${LOGO_FILE:+/logo}}
+      THIDUA_VERIFIER_URL: ${THIDUA_VERIFIER_URL:-}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
       THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
       THIDUA_NOTICES_DIR: /notices

@@ -47,6 +47,9 @@ class ArchiveReaderSettings(AccessSettings):
     site_contact: Annotated[str, Field(max_length=300)] = ""
     """Whom users can ask for help, shown on every page. If empty, the pages refer to the authority."""
 
+    verifier_url: Annotated[str, Field(pattern=r"^(https://[^\s/]+\S*)?$", max_length=500)] = ""
+    """Where visitors get the offline verifier, from somebody other than the operator. If empty, the audit page says whom to ask."""
+
     mail_from: Annotated[str, Field(max_length=254)] = ""
     """The address from which notifications are sent. If empty, the pages state that no mail is sent."""
 

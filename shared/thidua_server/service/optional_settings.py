@@ -72,6 +72,9 @@ FEATURES: Final = {
     "tracing": Feature("truy vết", "tracing", "OTLP_ENDPOINT TRACE_SHARE", {"OTLP_ENDPOINT": ""}),
     "logo": Feature("biểu trưng", "the logo", "SITE_LOGO"),
     "contact": Feature("thông tin liên hệ", "the contact line", "SITE_CONTACT"),
+    "verifier": Feature(
+        "đường dẫn đến công cụ kiểm tra", "the link to the verifier", "VERIFIER_URL"
+    ),
     "voting-links": Feature(
         "đường dẫn đến trang bỏ phiếu", "links to the voting page", "VOTING_PAGE"
     ),

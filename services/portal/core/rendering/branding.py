@@ -1,4 +1,4 @@
-"""The installation-specific details shown on pages: the logo, whom to contact and the sender of mails."""
+"""The installation-specific details shown on pages: the logo, whom to contact, the sender of mails and the verifier's address."""
 
 from dataclasses import dataclass
 from pathlib import Path
@@ -17,10 +17,14 @@ class Branding:
     logo: Path = _DEFAULT_LOGO
     contact: str = ""
     mail_from: str = ""
+    verifier_url: str = ""
 
     @classmethod
     def from_settings(cls, settings: ArchiveReaderSettings) -> Branding:
         """Return the configured branding, with the default logo if none is set."""
         return cls(
-            Path(settings.site_logo or _DEFAULT_LOGO), settings.site_contact, settings.mail_from
+            Path(settings.site_logo or _DEFAULT_LOGO),
+            settings.site_contact,
+            settings.mail_from,
+            settings.verifier_url,
         )

@@ -1,6 +1,7 @@
 """The audit pages: a log entry with its inclusion proof, the verification status and the receipt check."""
 
 import json
+from importlib.resources import files
 from typing import Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Query, Request
@@ -35,6 +36,8 @@ from thidua.contracts import service_of
 lazy from services.archive.event_source import EventSource
 lazy from services.portal.core.routing import Site
 
+_VERIFIER_SUMS: Final = files(__package__) / "SHA256SUMS"
+"""Written by ``shared/verifiers/build.mjs``, because the verifier itself is in no package."""
 LONG_LOG: Final = 1_000
 """The log size above which fingerprints are computed only on request; they take about 60 ms per 1,000 entries."""
 
@@ -140,6 +143,8 @@ def audit_pages(site: Site, language: str) -> APIRouter:
                 gate=site.archive.read_gate_state(),
                 checkpoint=checkpoint,
                 key_fingerprint=site.archive.key_fingerprint(),
+                verifier_url=site.renderer.branding.verifier_url,
+                verifier_hash=_VERIFIER_SUMS.read_text("ascii").split()[0],
                 qr=qr_code(checkpoint.text, label) if checkpoint else None,
                 checks=checks,
                 tables=tables,

@@ -28,13 +28,17 @@ from services.portal.core.history_cache import (
     ReadModelProvider,
     capture_as_of_parameter,
 )
+from services.portal.core.rendering.branding import Branding
+from services.portal.site import add_site
 from services.reporting.projections.log.entries import timeline
+from services.reporting.settings import ArchiveReaderSettings
 from tests.portal.site.crawler import ALIKE, kind_of
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 from tests.reporting.entries import CYCLE
 from tests.reporting.year import event_at, year_2020
+from tests.support.paths import ROOT
 from thidua.audit.checks import CHECKS
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.merkle import included, leaf_hash
@@ -286,3 +290,22 @@ async def test_the_page_of_a_long_log_leaves_fingerprints_to_who_asks_for_them(c
 
     assert timeline not in page
     assert '<a href="/v1/fingerprints" rel="nofollow">Tính mã băm</a>' in page
+
+
+@pytest.mark.parametrize("address", ["", "https://so.example.vn/kiem-tra-so.html?a=1&b=2"])
+async def test_a_visitor_is_told_where_to_get_the_verifier_and_its_hash(
+    engine_2020, tmp_path, visit, address
+):
+    app = FastAPI()
+    settings = ArchiveReaderSettings(origin="sandbox.test/p0", verifier_url=address)
+    branding = Branding.from_settings(settings)
+    add_site(app, engine_2020, SealedLog(tmp_path), sandbox=True, branding=branding)
+
+    async with visit(app) as client:
+        page = unescape((await client.get("/en/kiem-tra")).text)
+
+    assert sha256((ROOT / "shared/verifiers/kiem-tra-so.html").read_bytes()).hexdigest() in page
+    assert (f'href="{address}" rel="external' in page, "Ask for it at" in page) == (
+        bool(address),
+        not address,
+    )
