@@ -111,6 +111,7 @@ function printCoverage(coverage) {
 function printReport({ checks, caveats, coverage, papers, omitted, disclosed, records, on_behalf, size, holds, fails, summary }) {
   const open = checks.find(({ verdict }) => verdict === (fails ? "fails" : "not-checked"));
   const warnings = caveats.length ? ` Read the warnings below (${caveats.length + omitted}).` : "";
+  if (holds && papers.length) console.log("The text of the papers was NOT compared; thidua verify compares Word and Excel files.");
   if (holds) console.log(`Passed: all ${size} entries are validly signed and unchanged since sealing. Not proven: scores, rankings and the results of votes; that the server dropped or delayed no event whose receipt was not given.${warnings}`);
   else console.log(`${fails ? "Failed" : "No conclusion"}: ${summary?.en ?? `${open.check}: ${open.what}`}`);
   const at = (position) => (position === null ? "" : ` at position ${position}`);
@@ -147,7 +148,9 @@ async function main([folder, policyPath, ...options]) {
   const report = await verifyArchive({ archive, loadPolicy, papers, ...(await findReceipts(valuesOf("--receipts"))), disclosures: valuesOf("--disclosure").map(textFile) });
   if (options.includes("--json")) console.log(JSON.stringify(report, null, 1));
   else printReport(report);
-  return report.fails ? 4 : report.holds ? 0 : 9;
+  if (report.fails) return 4;
+  // This verifier compares no paper's text, so a genuine QR code must not let a false paper pass.
+  return report.holds && !papers.length ? 0 : 9;
 }
 
 if (process.argv.length < 4) {

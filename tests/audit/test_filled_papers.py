@@ -19,8 +19,7 @@ from services.portal.papers.pages.catalogue import (
 from services.portal.papers.pages.files import file_extensions, render_file
 from services.reporting.projections.year.cycles import all_cycles
 from services.tools.auditing.rebuilding import PaperFinder
-from tests.snapshots.log import Log
-from tests.snapshots.steps import read_steps
+from tests.audit.honest_logs import log_until
 from thidua.audit.paper_differences import side_by_side
 from thidua.audit.paper_files import read_content
 from thidua.excel.container import unpacked
@@ -80,17 +79,6 @@ def text_for(blank):
     if "chuc-vu" in blank.key:
         return POSITIONS[crc32(blank.key.encode()) % len(POSITIONS)]
     return TEXTS[blank.kind]
-
-
-def log_until(folder, is_last=lambda heading, value: False):
-    steps = list(read_steps())
-    log = Log(folder, start=steps[0][0])
-    for time, cycle, heading, value, attributes in steps:
-        if is_last(heading, value):
-            break
-        if heading not in {"print", "read", "count"}:
-            log.publish(time, cycle, heading, value, **attributes)
-    return log
 
 
 @pytest.fixture(scope="module")

@@ -151,7 +151,7 @@ def test_a_decision_that_the_log_rejected_or_made_otherwise_does_not_pass(report
         assert words in parts(report)["V"]
 
 
-def test_a_marked_draft_or_a_decision_that_changed_later_is_named_but_passes(reports):
+def test_a_marked_draft_or_a_decision_that_changed_later_is_only_out_of_date(reports):
     report, _ = reports
     names = [
         "dated.docx",
@@ -162,7 +162,7 @@ def test_a_marked_draft_or_a_decision_that_changed_later_is_named_but_passes(rep
         "signed-draft.docx",
     ]
 
-    assert report.exit_code == 0
+    assert (report.exit_code, "CONTRADICT" in report.conclusion) == (9, False)
     assert findings(report) == {name: [False] for name in names}
     assert all(name in parts(report)["I"] for name in names)
     assert "The log now has: Revoked" in parts(report)["V"]

@@ -46,7 +46,8 @@ def verdicts(operator, folder, file, code):
     node = subprocess.run([*command, "--paper", code], capture_output=True, check=False)
     states = [paper["state"] for paper in first["papers"]]
     assert [paper["state"] for paper in json.loads(node.stdout)["papers"]] == states
-    assert Report(first).exit_code == node.returncode
+    # Neither has compared the text, so neither passes.
+    assert (Report(first).exit_code or 9, first["passes"]) == (node.returncode, False)
     # Nothing but the paper tells.
     assert not any(code for check, code in Report(first).checks.items() if check != "V11")
     return node.returncode, *states
@@ -71,7 +72,7 @@ def grown(operator, extra=0):
 
 def test_an_honest_log_continues_the_minutes(year, minutes, tmp_path):
     operator = grown(Operator(year, len(year.raw)), 2)
-    assert verdicts(operator, tmp_path, *minutes) == (0, "continued")
+    assert verdicts(operator, tmp_path, *minutes) == (9, "continued")
 
 
 @pytest.mark.parametrize("extra", [0, 3])
@@ -104,7 +105,7 @@ def test_a_restore_that_kept_all_the_entries_of_the_minutes_explains_nothing(
     [
         (
             lambda code: code.replace("\n", " ") + code.replace("\n", "\r\n"),
-            (0, "continued", "continued"),
+            (9, "continued", "continued"),
         ),
         (lambda code: code[:-5], (9, "unreadable")),
         (lambda code: "", (9, "unreadable")),
@@ -112,7 +113,7 @@ def test_a_restore_that_kept_all_the_entries_of_the_minutes_explains_nothing(
     ],
     ids=["other line breaks", "cut off", "empty", "another log"],
 )
-def test_a_scanned_text_passes_only_if_it_is_whole_and_of_this_log(
+def test_a_scanned_text_is_continued_only_if_it_is_whole_and_of_this_log(
     year, minutes, tmp_path, scan, expected
 ):
     code = scan(minutes[1])

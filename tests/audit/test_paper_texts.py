@@ -4,7 +4,6 @@ import io
 import json
 import shlex
 import shutil
-from dataclasses import replace
 
 import pytest
 from docx import Document
@@ -17,13 +16,9 @@ from tests.audit.commands import APP
 from tests.audit.held_papers import download, edited, with_part
 from tests.audit.reports import audit
 from tests.support.bad_disk import make_unreadable
-from thidua.audit.installed import task_with_installed_rules
 from thidua.audit.paper_files import read_papers
-from thidua.audit.review import PublisherEvidence
 from thidua.audit.verified_archive import hold
-from thidua.audit.verifying import verify
 from thidua.cli.app import app
-from thidua.cli.verify import _fails_on_warnings
 from thidua.excel.container import MAX_FILE, unpacked
 from thidua.tlog.key_fingerprint import key_fingerprint
 
@@ -106,24 +101,34 @@ def test_a_document_that_cannot_be_read_does_not_pass_beside_an_honest_one(
     assert f"forged{suffix}" in result.stdout
 
 
-def fails_strict(archive, paper):
-    """Leave out the warning about the example year's root key, for which --strict would fail anyway."""
-    task = task_with_installed_rules(archive.folder, archive.policy)
-    found = verify(replace(task, jobs=1, evidence=PublisherEvidence(papers=read_papers([paper]))))
-    assert found.holds
-    return _fails_on_warnings(replace(found, caveats=()))
-
-
 @pytest.mark.parametrize(
-    ("text", "fails"), [("Nguyễn Văn An", False), ("Tặng Cờ thi đua cho Sơn La", True)]
+    ("blank", "text", "code"),
+    [
+        ("ky", "Triệu Văn An", 0),
+        ("dia-danh", "Lai Châu", 0),
+        ("ky", "Sơn La", 9),
+        ("dia-danh", "Lai Châu xếp thứ nhất", 9),
+        ("ky", "Thưởng 50.000.000 đồng", 9),
+    ],
 )
-def test_strict_fails_a_paper_that_states_a_result_in_a_blank(archive, tmp_path, text, fails):
+def test_a_result_in_a_blank_is_a_difference(archive, tmp_path, blank, text, code):
     asked = Details()
     download(archive, "xep-hang", tmp_path / "blank", details=asked)
-    typed = Details({next(key for key in asked.blanks if "ky" in key): text})
+    typed = Details({next(key for key in asked.blanks if blank in key): text})
     word, _ = download(archive, "xep-hang", tmp_path / "filled", details=typed)
 
-    assert fails_strict(archive, word) == fails
+    result = run(archive, "--paper", word)
+
+    assert result.exit_code == code
+    assert ("The log's results, to compare" in result.stdout) == bool(code)
+
+
+def test_a_code_alone_does_not_pass_and_is_shown_beside_the_logs_figures(archive):
+    result = run(archive, "--paper", archive.checkpoint.text)
+
+    assert result.exit_code == 9
+    assert "Compare each name, score, rank" in result.stdout
+    assert "98.5" in result.stdout.partition("The log's results, to compare")[2]
 
 
 def test_the_differing_row_is_shown_with_a_command_that_rebuilds_the_paper(
@@ -201,15 +206,14 @@ def test_a_paper_moved_to_another_year_is_still_compared(archive, ranking):
     assert json.loads(result.stdout)["papers"][0]["comparison"] == "different"
 
 
-@pytest.mark.parametrize("broken", ["sub", "sub/anh.png", "sub/qr.txt"])
+@pytest.mark.parametrize("broken", ["sub", "sub/khac.docx"])
 def test_a_folder_does_not_pass_with_something_that_could_not_be_opened(
     archive, ranking, tmp_path, monkeypatch, broken
 ):
     held = tmp_path / "held"
     (held / "sub").mkdir(parents=True)
     shutil.copy(ranking[0], held)
-    Image.new("L", (9, 9)).save(held / "sub" / "anh.png")
-    (held / "sub" / "qr.txt").write_text(archive.checkpoint.text)
+    shutil.copy(ranking[0], held / "sub" / "khac.docx")
     assert audit(archive, tmp_path / "out", evidence=held).exit_code == 0
 
     make_unreadable(monkeypatch, held / broken)

@@ -70,7 +70,9 @@ def test_the_paper_of_a_replaced_ranking_does_not_pass_verify(revised_year):
     done = CliRunner().invoke(app, words, env={"THIDUA_LANGUAGE": "en"})
 
     assert done.exit_code == 9, done.output
-    assert done.stdout.startswith(f"These papers are OUT OF DATE: {word.name}.")
+    assert done.stdout.startswith(
+        f"These papers are OUT OF DATE, which is no sign of forgery: {word.name}."
+    )
     assert "The log now has: 1. LCH" in done.stdout
 
 
@@ -86,9 +88,9 @@ def test_the_report_shows_what_changed_after_the_conference_with_the_reason_as_t
 def test_the_report_accounts_for_every_file_and_offers_the_rebuilt_paper(revised):
     report, word = revised
     text = parts(report)
-    assert (report.exit_code, report.verified.holds) == (9, True)
+    assert (report.exit_code, report.verified.fails) == (9, False)
     assert "1 different from the log's; 2 overtaken by the log; 2 not compared" in text["I"]
-    assert report.conclusion.startswith("These papers DIFFER from the log: sua.docx. The log: all")
+    assert report.conclusion.startswith("These papers DIFFER from the log: sua.docx.")
     assert "Set up by: Bộ Văn hóa" in text["I"]
     assert "99,5" in text["Annex"]
     assert "dropped or delayed" in text["II"]
@@ -160,14 +162,10 @@ def test_an_unread_document_keeps_the_report_from_passing(sealed_year, tmp_path,
     assert advice in parts(report)["V"]
 
 
-def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
+def test_an_ordinary_folder_passes_until_it_has_a_picture_or_a_certificate(sealed_year, tmp_path):
     archive = hold(sealed_year.folder, sealed_year.policy)
     held = tmp_path / "held"
     word, _ = download(archive, "xep-hang", held, details=Details({"thu-truong/LCH": "Zxq Văn A"}))
-    code = Image.open(io.BytesIO(unpacked(word.read_bytes())["word/media/image1.png"]))
-    code.convert("L").rotate(8, expand=True, fillcolor=255).save(held / "anh.JPG")
-    Image.new("L", (9, 9)).save(held / "hoi-truong.png")
-    (held / "giay-khen.docx").write_bytes(calibration_file(Printing()))
     for name in (
         "Thumbs.db",
         "desktop.ini",
@@ -176,13 +174,17 @@ def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
         "._a.docx",
     ):
         (held / name).write_bytes(b"\0")
+    assert audit(archive, tmp_path / "out", evidence=held).exit_code == 0
+    code = Image.open(io.BytesIO(unpacked(word.read_bytes())["word/media/image1.png"]))
+    code.convert("L").rotate(8, expand=True, fillcolor=255).save(held / "anh.JPG")
+    Image.new("L", (9, 9)).save(held / "hoi-truong.png")
+    (held / "giay-khen.docx").write_bytes(calibration_file(Printing()))
 
     report = audit(archive, tmp_path / "out", evidence=held, language="en")
 
-    assert report.exit_code == 0
+    assert report.exit_code == 9
+    assert report.conclusion.startswith("The text of these papers was NOT compared: anh.JPG.")
     assert "2 the same apart from their blanks; 3 not compared" in report.conclusion
-    [scan] = (one for one in report.verified.caveats if one.check in {"V11", "V18"})
-    assert scan.en.startswith("anh.JPG: The text was NOT compared: a QR code")
     for words in (
         "“Zxq Văn A”",
         "a certificate has no QR code",

@@ -184,9 +184,11 @@ def _wait_for_warning(stack: Stack, text: str) -> None:
 
 
 def _warns_of_newer_key(stack: Stack, fingerprint: str) -> bool:
-    """Verify the archive, which must pass."""
+    """Verify the archive, which must pass or give no conclusion."""
     wait_until_sealed(stack)
-    report = _admin(stack, f"verify /archive/archive --fingerprint {fingerprint} --jobs 1 --json")
+    report = _admin(
+        stack, f"verify /archive/archive --fingerprint {fingerprint} --jobs 1 --json || [ $? = 9 ]"
+    )
     return "newer-fingerprint" in report
 
 

@@ -9,6 +9,7 @@ from typing import Final
 from services.tools.auditing.names import title_names
 from thidua.text import search_form
 lazy from services.tools.auditing.facts import CycleEvents
+lazy from thidua.audit.paper_differences import FilledBlank
 
 _TERMS: Final = (
     "khen", "cờ thi đua", "danh hiệu", "huân chương", "huy chương", "kỷ niệm chương", "chiến sĩ", "chiến sỹ",
@@ -20,6 +21,8 @@ _EXACT_TERMS: Final = re.compile(
 )
 """Without their accents, these would be everyday words."""
 _AMOUNT: Final = re.compile(r"\d[., ]\d{3}\b|\d{5}|\d ?(?:d|dong|vnd|usd|tr|trieu|k)\b")
+_SURNAME: Final = re.compile(r"\bTriệu(?= (?:Văn|Thị) )")
+"""A common surname is also the word for a million."""
 _SENTENCE_END: Final = re.compile(r"(?<=[^A-ZĐ][.!?])(?<!\bT[px]\.)(?: /)? | / ")
 """An abbreviation such as “TP.” ends no sentence. The slash stands between paragraphs."""
 
@@ -39,6 +42,16 @@ class StatementFinder:
             *_short_forms(names),
         )
         self._phrases = {_plain_words(phrase) for phrase in phrases}
+        self._places = {_plain_words(name) for name in (*names, *_short_forms(names))}
+        """A province is both a unit and the place at which its papers are issued."""
+
+    def find_in_blank(self, blank: FilledBlank) -> tuple[str, ...]:
+        """Return the sentences with which a blank states a result."""
+        if blank.is_amount:
+            return (blank.text,)
+        if blank.is_place and _plain_words(blank.text) in self._places:
+            return ()
+        return self.find(blank.text)
 
     def find(self, text: str) -> tuple[str, ...]:
         """Return the sentences of *text* that an auditor must read."""
@@ -48,7 +61,7 @@ class StatementFinder:
         visible = "".join(letter for letter in sentence if unicodedata.category(letter) != "Cf")
         if _EXACT_TERMS.search(visible) or _AMOUNT.search(search_form(visible)):
             return True
-        words = _plain_words(visible)
+        words = _plain_words(_SURNAME.sub("", visible))
         # A letter of another alphabet can look like one of a name.
         return not words.isascii() or any(phrase in words for phrase in self._phrases)
 

@@ -179,6 +179,7 @@ class _Access:
         with open_archive(str(source), trust, self.read_token_file) as (copy, trusted):
             if newer := find_newer_key(copy, trusted.log):
                 echo(newer.format(), err=True)
+                raise typer.Exit(EXIT_NOT_CHECKED)
             yield hold(copy, trusted)
 
 
@@ -474,7 +475,7 @@ def duties(
     """
     Xuất sự kiện và số liệu ra tệp, kèm từ điển.
 
-    Để cộng và vẽ biểu đồ, dùng bốn bảng trong thư mục current: ranking, reports, votes và signatures. Các bảng
+    Để cộng và vẽ biểu đồ, dùng các bảng trong thư mục current: ranking, reports, votes, signatures, awards và officers. Các bảng
     khác có cả nội dung đã bị thay thế. Nội dung mà cơ quan chủ trì đã ẩn không được xuất.
     """,
     examples=["thidua export copy --fingerprint FINGERPRINT --to out"],
@@ -504,7 +505,7 @@ def export_folder(
     """
     Export events and read models, with a data dictionary.
 
-    For sums and charts, use the four tables in the folder current: ranking, reports, votes and signatures. The
+    For sums and charts, use the tables in the folder current: ranking, reports, votes, signatures, awards and officers. The
     other tables also hold what was replaced. Text that the authority has withheld is masked.
     """
     access = _Access(policy, fingerprint, read_token_file)

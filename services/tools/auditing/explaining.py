@@ -2,6 +2,7 @@
 
 import base64
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import date
 from typing import Final
 
@@ -107,10 +108,10 @@ def explain(
     caveats = review_log(archive, chain, until, receipts)
     # The read models' queries expect a well-formed subject, and a typed one can be anything.
     if is_known:
-        explain_versions(facts, chain, unit_code, award)
+        is_sound = all(caveat.kind != REPLAY_STOPPED for caveat in caveats)
+        explain_versions(replace(facts, can_be_replayed=is_sound), chain, unit_code, award)
         explain_corrections(facts, chain, kind, unit_code, award)
         explain_superseded_events(facts, chain)
-        is_sound = all(caveat.kind != REPLAY_STOPPED for caveat in caveats)
         _annotate_entries(archive, chain, facts, until, is_log_sound=is_sound)
     _add_ties_to_conclusion(facts, chain, kind, unit_code)
     if chain.not_found is None:

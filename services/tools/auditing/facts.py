@@ -14,6 +14,8 @@ from services.reporting.projections.log.corrections import (
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.units import (
+    JudgeActivated,
+    LogOpened,
     RegulationIssuedV4,
 )
 from thidua.contracts.withdrawal import Withdrawal
@@ -50,7 +52,9 @@ class CycleEvents:
     cycle: str
     history: list[RecordedEvent[EventData]]
     other_years: list[RecordedEvent[EventData]] = field(default_factory=list)
-    """The events that open the cluster's other years and name their officers."""
+    """The events that open the cluster's other years and name their officers, and another authority's that set the rules' version."""
+    can_be_replayed: bool = field(default=True, kw_only=True)
+    """Whether the log follows the rules. Judges trust recorded events, so a forged one can make them raise anything."""
     day: date | None = None
     """The day whose names the units have; by default that of the last act."""
 
@@ -152,7 +156,12 @@ class CycleEvents:
     def find_by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
         """Return the event with the given hash, or ``None``."""
         return next(
-            (recorded for recorded in self.history if recorded.event.hash == event_hash), None
+            (
+                recorded
+                for recorded in (*self.history, *self.other_years)
+                if recorded.event.hash == event_hash
+            ),
+            None,
         )
 
     def events_in_force[D: EventData](self, kind: type[D]) -> list[RecordedEvent[D]]:
@@ -202,6 +211,7 @@ class CycleEvents:
             [recorded for recorded in self.history if recorded.position < position],
             [recorded for recorded in self.other_years if recorded.position < position],
             self.day,
+            can_be_replayed=self.can_be_replayed,
         )
 
 
@@ -220,7 +230,9 @@ def collect_cycle_events(entries: Iterable[tuple[int, bytes]], cycle: str) -> Cy
         event = recorded_event(entry)
         if {cycle, authority}.intersection(touched(event)):
             kept = facts.history
-        elif event.subject.startswith(cluster) and type(event.data) in OF_FRAMES:
+        elif (event.subject.startswith(cluster) and type(event.data) in OF_FRAMES) or isinstance(
+            event.data, LogOpened | JudgeActivated
+        ):
             kept = facts.other_years
         else:
             continue

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import cache
+from typing import Final
 
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.layout.blocks import DRAFT_NOTICE
@@ -20,11 +21,11 @@ from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.masking import read_mask
 from services.tools.auditing.names import collect_names
 from services.tools.auditing.overtaken import DecisionReview, describe_overtaking
-from services.tools.auditing.rebuilding import PaperFinder
+from services.tools.auditing.rebuilding import FoundPaper, PaperFinder
 from services.tools.auditing.replaying import replay_read_models
-from services.tools.auditing.year_results import RANKING, Key, YearResult, in_words, list_results
+from services.tools.auditing.year_results import Key, YearResult, in_words, list_results
 from thidua.audit.caveats import format_time
-from thidua.audit.inspection import Change, Inspection, Overtaken, RebuiltPaper, Step, Year
+from thidua.audit.inspection import Change, Figure, Inspection, Overtaken, RebuiltPaper, Step, Year
 from thidua.clock import parse_instant, to_ms
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -33,6 +34,10 @@ from thidua.words.codes import WORDS
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 lazy from thidua.audit.paper_files import Content, Paper
 lazy from thidua.audit.verified_archive import HeldFolder
+
+_AS_BEFORE: Final = both(
+    "(đã sửa hoặc rút lại, rồi trở về như trước)", "(changed or withdrawn, and then as before)"
+)
 
 
 @contextmanager
@@ -99,7 +104,7 @@ class _LogInspection:
         facts = self._facts(found.rebuilt.cycle)
         statements = StatementFinder(facts)
         blanks = tuple(
-            one._replace(statements=statements.find(one.text)) for one in found.rebuilt.blanks
+            one._replace(statements=statements.find_in_blank(one)) for one in found.rebuilt.blanks
         )
         rebuilt = found.rebuilt._replace(blanks=blanks)
         if rebuilt.differences:
@@ -109,31 +114,44 @@ class _LogInspection:
         )
         review = DecisionReview(self._read, facts, position, blanks)
         overtaken = [
-            *self._overtaken_ranking(rebuilt, position),
+            *self._overtaken_results(found, position),
             *review.overtaken(found.document.grants, is_draft=is_draft),
         ]
         return rebuilt._replace(overtaken=tuple(overtaken))
 
-    def _overtaken_ranking(self, paper: RebuiltPaper, position: int) -> Iterator[Overtaken]:
-        kind = DOCUMENT_KINDS.get(paper.kind)
-        if kind is None or "ranking" not in kind.rests_on:
-            return
-        then = self._results(paper.cycle, position).get(RANKING)
-        now = self._results(paper.cycle, self._archive.size).get(RANKING)
-        if then is not None and now is not None and then.text != now.text:
-            yield Overtaken(describe_overtaking(then.text, now.text), is_contradicted=False)
+    def _overtaken_results(self, paper: FoundPaper, position: int) -> Iterator[Overtaken]:
+        """Yield the results that the paper prints and that have changed since. :class:`DecisionReview` has the awards."""
+        cycle = paper.rebuilt.cycle
+        printed = DOCUMENT_KINDS[paper.rebuilt.kind].rests_on
+        earlier = self._results(cycle, position)
+        own_ballot = ("ballot", paper.about)
+        keys = (
+            [own_ballot] if own_ballot in earlier else [key for key in earlier if key[0] in printed]
+        )
+        for key in keys:
+            then, now = earlier[key], self._results(cycle, self._archive.size).get(key)
+            if now is not None and then.text != now.text:
+                yield Overtaken(describe_overtaking(then.text, now.text), is_contradicted=False)
 
     def changes_after(self, position: int, cycle: str | None) -> tuple[Change, ...]:
-        if cycle is None:
-            cycles = [one.cycle for one in self._cycles if self._had_begun(one.cycle, position)]
-        else:
-            cycles = [cycle]
         changes = (
             self._change(one, key, position)
-            for one in cycles
+            for one in self._cycles_meant(position, cycle)
             for key in self._results(one, self._archive.size)
         )
         return tuple(filter(None, changes))
+
+    def figures(self, position: int, cycle: str | None) -> tuple[Figure, ...]:
+        return tuple(
+            Figure(one, result.name, result.text)
+            for one in self._cycles_meant(position, cycle)
+            for result in self._results(one, position).values()
+        )
+
+    def _cycles_meant(self, position: int, cycle: str | None) -> list[str]:
+        if cycle is not None:
+            return [cycle]
+        return [one.cycle for one in self._cycles if self._had_begun(one.cycle, position)]
 
     def years(self) -> tuple[Year, ...]:
         return tuple(self._year(cycle) for cycle in self._cycles)
@@ -174,7 +192,8 @@ class _LogInspection:
             return None
         steps = self.describe(at for at in now.steps if at > position)
         earlier = before.text if before else ""
-        return Change(cycle, now.name, earlier, now.text, tuple(steps.values()))
+        text = concat(now.text, " ", _AS_BEFORE) if earlier == now.text else now.text
+        return Change(cycle, now.name, earlier, text, tuple(steps.values()))
 
     def _year(self, cycle: Cycle) -> Year:
         facts = self._facts(cycle.cycle)

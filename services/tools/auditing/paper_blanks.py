@@ -221,6 +221,7 @@ class BlankSearch:
                     blank.kind == "amount",
                     blank.kind == "text",
                     is_date=blank.kind == "day",
+                    is_place=blank.key.startswith("dia-danh/"),
                 )
 
 

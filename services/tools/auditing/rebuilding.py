@@ -43,6 +43,8 @@ class FoundPaper(NamedTuple):
 
     rebuilt: RebuiltPaper
     document: OfficialDocument
+    about: str
+    """Which paper of its kind it is, such as a ballot's name."""
 
 
 class PaperFinder:
@@ -86,7 +88,7 @@ class PaperFinder:
                 continue
             rebuilt = self._render(candidate, content.ending)
             if rebuilt.content.digest == content.digest:
-                return FoundPaper(rebuilt, candidate.document)
+                return FoundPaper(rebuilt, candidate.document, candidate.about)
             nearest.append((candidate, rebuilt))
         compared = []
         for candidate, rebuilt in nearest:
@@ -106,7 +108,9 @@ class PaperFinder:
 
         search = BlankSearch(content.lines, rebuilt.content.lines, build, render)
         blanks, differences = search.compare()
-        return FoundPaper(rebuilt._replace(blanks=blanks, differences=differences), search.document)
+        return FoundPaper(
+            rebuilt._replace(blanks=blanks, differences=differences), search.document, found.about
+        )
 
     def _candidates(self, content: Content, cycles: Sequence[Cycle]) -> Iterator[_Candidate]:
         for cycle in cycles:

@@ -1,21 +1,18 @@
 """The other versions of a result: what each said, which one was approved, and who changed what between them."""
 
+from collections.abc import Iterable
 from itertools import zip_longest
 from typing import Any
 
 from services.tools.auditing.chain import Explanation, format_points_text
-from services.tools.auditing.pledging import mentions_unit
-from services.tools.auditing.scoring import explain_standings
+from services.tools.auditing.ranking_replay import RankingChange, replay_ranking
 from services.tools.auditing.ties import ballot_conclusion
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts.remedies import withdrawn_event_data
-from thidua.contracts.withdrawal import Withdrawal
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
-lazy from thidua.contracts import EventData
 
 type _Ranking = RecordedEvent[u.RankingConsolidatedV3]
 
@@ -59,13 +56,7 @@ def _explain_rankings(facts: CycleEvents, chain: Explanation, unit: str | None) 
         if following is not None:
             state = Bilingual(f"{state.vi}; đã có bản mới", f"{state.en}; replaced")
         rows = [row for row in figures[number] if unit in (None, row.unit)]
-        vi, en = (
-            ", ".join(
-                f"{row.rank}. {row.unit} {format_points_text(row.total, english=english)}"
-                for row in rows
-            )
-            for english in (False, True)
-        )
+        vi, en = (format_rows(rows, english=english) for english in (False, True))
         chain.add_event(ranking, f"bảng xếp hạng, bản {number}", f"ranking, version {number}")
         chain.add_note(
             "version",
@@ -73,10 +64,16 @@ def _explain_rankings(facts: CycleEvents, chain: Explanation, unit: str | None) 
             f"bảng xếp hạng bản {number}: {vi or f'{unit} không xếp hạng'}; {state.vi}",
             f"ranking version {number}: {en or f'{unit} is not ranked'}; {state.en}",
         )
-        for change in _changes(facts, ranking, following, unit):
+        for _, change, *_ in list_changes(facts, ranking, following, unit):
             since = f"sau bảng xếp hạng bản {number}", f"after ranking version {number}"
             chain.add_event(change, f"thay đổi {since[0]}", f"a change {since[1]}")
             chain.add_note("change", change, *since)
+
+
+def format_rows(rows: Iterable[u.Standing], *, english: bool) -> str:
+    return ", ".join(
+        f"{row.rank}. {row.unit} {format_points_text(row.total, english=english)}" for row in rows
+    )
 
 
 def _explain_approval(facts: CycleEvents, chain: Explanation, version: int) -> Bilingual:
@@ -93,55 +90,27 @@ def _explain_approval(facts: CycleEvents, chain: Explanation, version: int) -> B
     return Bilingual("chưa thông qua", "not approved")
 
 
-def _changes(
-    facts: CycleEvents, old: _Ranking, new: _Ranking | None, unit: str | None
-) -> list[RecordedEvent[Any]]:
-    """Return the signed events after *old* that led to *new*, or without it, that made *old* outdated."""
-    if new is None:
-        closed = facts.last_of_type(u.ScoringClosed)
-        recheck = facts.last_of_type(
-            u.RankingRechecked, lambda data: data.version == old.data.version
-        )
-        if closed is not None and not (recheck and recheck.data.units):
-            return []
-        later, units, moved = facts, None, set(recheck.data.units if recheck else ())
-    else:
-        later, units = facts.events_before_position(new.position), _concerned(old, new, unit)
-        moved = {row.unit for row in old.data.rows} ^ {row.unit for row in new.data.rows}
-        moved |= {code for code, _ in _left_out(old) ^ _left_out(new)}
-    # The entries that explain either ranking are what it rests on, so no list of event types is needed.
-    basis = Explanation("")
-    explain_standings(facts.events_before_position(old.position), basis, old, units)
-    explain_standings(later, basis, new or old, units)
-    positions = set(basis.links) | {
-        remedy.position
-        for original, remedy in later.replacements
-        if original.position in basis.links or isinstance(original.data, u.ScoringClosed)
-    }
-    causes = {one.event.cause for one in later.all_of_type(u.RankingRechecked) if one.data.units}
+def list_changes(
+    facts: CycleEvents, old: _Ranking, new: _Ranking | None, unit: str | None = None
+) -> list[RankingChange]:
+    """Return the changes after *old* that led to *new*, or without it, that have made *old* outdated."""
+    if not facts.can_be_replayed or (new is None and not _is_outdated(facts, old)):
+        return []
+    later = facts if new is None else facts.events_before_position(new.position)
+    units = None if new is None else _concerned(old, new, unit)
     return [
-        one
-        for one in later.history
-        if one.position > old.position
-        and not one.event.source.startswith("/services/")
-        and (
-            one.position in positions or one.event.hash in causes or _decides_entry(one.data, moved)
-        )
+        change
+        for change in replay_ranking(later)
+        if change.position > old.position
+        and (units is None or not change.units or change.units & units)
     ]
 
 
-def _left_out(ranking: _Ranking) -> set[tuple[str, str | None]]:
-    return {(unit, ranking.data.left_out_reasons.get(unit)) for unit in ranking.data.left_out}
-
-
-def _decides_entry(data: EventData, units: set[str]) -> bool:
-    """Return whether an event, or the one that it withdraws, can bring one of *units* into the ranking or out of it."""
-    item = withdrawn_event_data(data) if isinstance(data, Withdrawal) else data
-    return (
-        isinstance(item, u.RegistryEvent | u.ParticipationRegistered)
-        and not hasattr(item, "kid")
-        and any(mentions_unit(item, unit) for unit in units)
+def _is_outdated(facts: CycleEvents, ranking: _Ranking) -> bool:
+    recheck = facts.last_of_type(
+        u.RankingRechecked, lambda data: data.version == ranking.data.version
     )
+    return facts.last_of_type(u.ScoringClosed) is None or bool(recheck and recheck.data.units)
 
 
 def _concerned(old: _Ranking, new: _Ranking, unit: str | None) -> set[str] | None:

@@ -9,12 +9,12 @@ from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import explain_corrections
 from services.tools.auditing.explaining import set_ballot_conclusion, set_ranking_conclusion
 from services.tools.auditing.names import collect_names, title_names, with_names
-from services.tools.auditing.versions import explain_versions
+from services.tools.auditing.versions import explain_versions, format_rows, list_changes
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.language import Bilingual, Language, both, concat
-lazy from services.tools.auditing.facts import CycleEvents
+lazy from services.tools.auditing.facts import CycleEvents, RecordedEvent
 lazy from thidua.contracts import EventData
 
 Key = tuple[str, ...]
@@ -39,7 +39,7 @@ def list_results(facts: CycleEvents, sentence_at: Callable[[int], str]) -> dict[
         approval = facts.last_of_type(
             b.RankingApproved, lambda data: data.ranking == ranking.data.version
         )
-        results[RANKING] = _ranking(facts.on_day((approval or ranking).event.day))
+        results[RANKING] = _ranking(facts.on_day((approval or ranking).event.day), ranking)
     outcomes = {
         one.data.ballot: (one.data, one.event.day)
         for one in facts.history
@@ -56,7 +56,7 @@ def in_words(chain: Explanation, words: Bilingual) -> str:
     return both(with_names(chain, Language.VI, words), with_names(chain, Language.EN, words))
 
 
-def _ranking(facts: CycleEvents) -> YearResult:
+def _ranking(facts: CycleEvents, published: RecordedEvent[u.RankingConsolidatedV3]) -> YearResult:
     chain = Explanation(f"ranking {facts.cycle}", names=collect_names(facts, []))
     set_ranking_conclusion(facts, chain)
     explain_versions(facts, chain, None, None)
@@ -64,8 +64,17 @@ def _ranking(facts: CycleEvents) -> YearResult:
     text = in_words(chain, rows)
     if facts.last_of_type(u.ScoringClosed) is None:
         text = concat(text, " ", both("(đã mở lại việc chấm điểm)", "(scoring was reopened)"))
+    if moves := [one for one in list_changes(facts, published, None) if one.units]:
+        now = Bilingual(
+            *(format_rows(moves[-1].ranking.rows, english=flag) for flag in (False, True))
+        )
+        lead = both("Bảng này đã cũ; số liệu hiện nay cho", "It is outdated; the facts now give")
+        text = concat(text, ". ", lead, ": ", in_words(chain, now))
     revisions = [note.position for note in chain.notes if note.kind == "change"]
-    steps = _signed_by_offices(facts, chain.links)
+    # After the first ranking, only what the replay has found is a cause.
+    first = facts.all_of_type(u.RankingConsolidatedV3)[0].position
+    basis = (position for position in chain.links if position < first)
+    steps = _signed_by_offices(facts, [*basis, *revisions])
     return YearResult(both("Xếp hạng", "Ranking"), text, steps, chain, max(revisions, default=0))
 
 
@@ -135,6 +144,6 @@ def _signed_by_offices(facts: CycleEvents, positions: Iterable[int]) -> tuple[in
     wanted = set(positions)
     return tuple(
         one.position
-        for one in facts.history
+        for one in facts.with_other_years()
         if one.position in wanted and not one.event.source.startswith("/services/")
     )

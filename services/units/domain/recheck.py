@@ -71,7 +71,7 @@ def due_recheck(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedE
     outside = [view.registry(subject), view.version]
     if cycle.compared_with == outside:
         return ()
-    now = _ranking_now(view, subject, rx)
+    now = ranking_now(view, subject, rx)
     due = tuple(_recheck(view, cycle, now, cycle.compared_in))
     if not due and not (now and depends_on_earlier_years(frame.rulebook, now)):
         cycle.compared_with[:] = outside
@@ -115,9 +115,9 @@ def rechecks_of_closed_years(
             if not (cycle.frame.closed and cycle.scoring_closed and cycle.ranking):
                 continue
             subject = cycle.frame.subject
-            now, marks = _ranking_now(after, subject, rx), []
+            now, marks = ranking_now(after, subject, rx), []
             # A year that was closed under earlier rules is not marked just because the rules changed.
-            if now != _ranking_now(view, subject, rx):
+            if now != ranking_now(view, subject, rx):
                 marks = [*_recheck(view, cycle, now)]
             if follows_results and not marks and _basis(before, cycle) != _basis(registry, cycle):
                 same = u.RankingRechecked(version=cycle.ranking.version, units=cycle.outdated_units)
@@ -181,7 +181,8 @@ class _ViewAfter:
         return self.before.cycle(subject)
 
 
-def _ranking_now(view: View[Cycle], subject: str, rx: datetime) -> u.RankingConsolidatedV3 | None:
+def ranking_now(view: View[Cycle], subject: str, rx: datetime) -> u.RankingConsolidatedV3 | None:
+    """Return the ranking that the facts give, under the rules of the published one."""
     context = cycle_context(hypothetical_event("", subject, rx, NOTHING), view, rx)
     return ranking_by_facts(context._replace(version=scoring_version(view, subject)))
 
@@ -223,7 +224,7 @@ def _lists_every_member(view: View[Cycle], cycle: Cycle) -> bool:
 def _units_that_differ(
     published: u.RankingConsolidatedV3, now: u.RankingConsolidatedV3, *, lists_all: bool
 ) -> tuple[str, ...]:
-    old, new = _lines(published), _lines(now)
+    old, new = ranking_lines(published), ranking_lines(now)
     differing = {unit for unit in {*old, *new} if old.get(unit) != new.get(unit)}
     if not lists_all:
         # Before judge version 4, a ranking gave no reasons and did not list the units that had left.
@@ -235,7 +236,8 @@ def _units_that_differ(
     return tuple(sorted(differing))
 
 
-def _lines(ranking: u.RankingConsolidatedV3) -> dict[str, object]:
+def ranking_lines(ranking: u.RankingConsolidatedV3) -> dict[str, object]:
+    """Return what a ranking says about each unit. A ranking is outdated if one of these differs."""
     return {unit: ranking.left_out_reasons.get(unit, "") for unit in ranking.left_out} | {
         row.unit: (row.rank, row.base, row.bonus, row.minus, row.total) for row in ranking.rows
     }

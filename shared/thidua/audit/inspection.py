@@ -31,6 +31,14 @@ class Change(NamedTuple):
     steps: tuple[Step, ...]
 
 
+class Figure(NamedTuple):
+    """A year's result at some position."""
+
+    cycle: str
+    name: str
+    text: str
+
+
 class Year(NamedTuple):
     """A year's results by name, what needs review, and what changed after the conference (``None`` if it has had none)."""
 
@@ -73,6 +81,9 @@ class Inspection(Protocol):
 
     def changes_after(self, position: int, cycle: str | None) -> tuple[Change, ...]:
         """Return the changes to the results of *cycle*, or of every year that was open by *position*."""
+
+    def figures(self, position: int, cycle: str | None) -> tuple[Figure, ...]:
+        """Return the results at *position* of *cycle*, or of every year that was open by then."""
 
     def years(self) -> tuple[Year, ...]:
         """Return every year, the newest first."""

@@ -3,8 +3,8 @@
 from pathlib import Path
 from typing import Final
 
-from thidua.audit.caveats import Caveat
-from thidua.language import Bilingual
+from thidua.audit.caveats import Caveat, Severity
+from thidua.language import Bilingual, both
 from thidua.tlog.log_keys import is_superseded, read_log_keys
 lazy from thidua.tlog.notes import NoteKey
 
@@ -16,7 +16,9 @@ NEWER_KEY: Final = Bilingual(
 
 
 def find_newer_key(folder: Path, trusted: NoteKey) -> Caveat | None:
-    """Return a warning if the archive in *folder* lists a key after the *trusted* one."""
+    """Return a finding if the archive in *folder* lists a key after the *trusted* one."""
     if not is_superseded(trusted, read_log_keys(folder)):
         return None
-    return Caveat("newer-fingerprint", "V03", None, *NEWER_KEY)
+    summary = both(*(f"{text[0].upper()}{text[1:]}." for text in NEWER_KEY))
+    severity = Severity.INCONCLUSIVE
+    return Caveat("newer-fingerprint", "V03", None, *NEWER_KEY, (), severity, summary=summary)

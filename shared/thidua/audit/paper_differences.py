@@ -40,6 +40,7 @@ class FilledBlank(NamedTuple):
     statements: tuple[str, ...] = ()
     """Its sentences that name a unit, an award or an amount."""
     is_date: bool = False
+    is_place: bool = False
 
     @property
     def printed_length(self) -> int:

@@ -102,10 +102,8 @@ class Paper:
     fault: str = ""
     attachment: Path | None = None
     """The path, if it was given as a file that the log should cite. It then counts as a paper only if no event does."""
-    is_excused: bool = False
-    """Whether it is only listed as not compared, because no checkpoint can be expected of such a file."""
     is_unopened: bool = False
-    """Whether the file or folder could not be opened, so that it may hold anything."""
+    """Whether the file could not be opened, so that its format is not the cause."""
 
 
 def read_papers(given: Iterable[str | Path]) -> list[Paper]:
@@ -121,15 +119,13 @@ def read_papers(given: Iterable[str | Path]) -> list[Paper]:
             continue
         path = Path(item)
         if not path.is_dir():
-            papers += _read_file(path, path.name)
+            papers += read_paper_file(path, path.name)
             continue
         files, found = list_evidence(path)
         found += [
             paper
             for file in filter(is_paper_file, files)
-            for paper in _read_file(file, file.relative_to(path).as_posix())
-            # A picture may be of anything, but a document that cannot be read may be a forgery.
-            if paper.checkpoint or paper.is_unopened or file.suffix.lower() not in _PICTURE_SUFFIXES
+            for paper in read_paper_file(file, file.relative_to(path).as_posix())
         ]
         papers += found
         if not found:
@@ -143,7 +139,7 @@ def list_evidence(folder: Path) -> tuple[list[Path], list[Paper]]:
     unopened: list[Paper] = []
 
     def add(path: Path, error: OSError) -> None:
-        unopened.append(Paper(printable(str(path), 200), fault=os_reason(error), is_unopened=True))
+        unopened.append(Paper(printable(str(path), 200), fault=os_reason(error)))
 
     files = files_in(folder, add)
     # Following such links could lead round in a circle. A link that cannot be examined is named when it is read.
@@ -152,20 +148,8 @@ def list_evidence(folder: Path) -> tuple[list[Path], list[Paper]]:
         "là liên kết tới thư mục; hãy chép chính thư mục đó vào đây",
         "it is a link to a folder; copy the folder itself here",
     )
-    unopened += [Paper(printable(str(path), 200), fault=fault, is_unopened=True) for path in links]
+    unopened += [Paper(printable(str(path), 200), fault=fault) for path in links]
     return [path for path in files if path not in links], unopened
-
-
-def read_evidence_file(path: Path, name: str) -> list[Paper]:
-    """Read a paper for the auditor's report, whose result a certificate or a photograph does not change."""
-    papers = _read_file(path, name)
-    first = papers[0]
-    is_certificate = first.content is not None and first.content.is_certificate
-    # A picture may be of anything, but a document that cannot be read may be a forgery.
-    is_picture = path.suffix.lower() in _PICTURE_SUFFIXES
-    if first.checkpoint is None and not first.is_unopened and (is_certificate or is_picture):
-        return [replace(first, is_excused=True)]
-    return papers
 
 
 def _is_copy(path: Path) -> bool:
@@ -189,7 +173,7 @@ def find_papers_among_attachments(paths: Iterable[Path]) -> list[Paper]:
     """Return the files that look like papers of the product."""
     papers = []
     for path in filter(Path.is_file, paths):
-        paper = _read_file(path, path.name)[0]
+        paper = read_paper_file(path, path.name)[0]
         if paper.content is not None and (paper.checkpoint or paper.content.is_of_product):
             papers.append(replace(paper, attachment=path))
     return papers
@@ -212,7 +196,8 @@ def _read_start(path: Path) -> bytes:
         return file.read(MAX_FILE + 1)
 
 
-def _read_file(path: Path, name: str) -> list[Paper]:
+def read_paper_file(path: Path, name: str) -> list[Paper]:
+    """Return the papers that a file holds, or one with the reason why it has none."""
     papers = _read_checkpoints(path, name)
     advice = _ADVICE_BY_SUFFIX.get(path.suffix.lower())
     if advice and papers[0].fault and not papers[0].is_unopened:

@@ -10,7 +10,7 @@ from thidua.audit.caveats import Caveat, Severity, printable
 from thidua.audit.paper_differences import Difference, FilledBlank
 from thidua.language import Language, both, concat, in_language
 from thidua.tlog.merkle import HASH_SIZE
-lazy from thidua.audit.inspection import Change, Inspection, Overtaken, RebuiltPaper
+lazy from thidua.audit.inspection import Change, Figure, Inspection, Overtaken, RebuiltPaper
 lazy from thidua.audit.paper_files import Paper
 lazy from thidua.tlog.tiles import TileFolder
 
@@ -47,6 +47,8 @@ class PaperCheck:
     )
     rebuilt: RebuiltPaper | None = None
     changes: tuple[Change, ...] | None = None
+    figures: tuple[Figure, ...] = ()
+    """The log's results, with which a person must compare what the program could not."""
 
     @property
     def is_text_confirmed(self) -> bool:
@@ -60,7 +62,7 @@ class PaperCheck:
         """How the text compares with the log's. Unlike ``is_text_confirmed``, it allows for saving in an office program."""
         if self.rebuilt is None:
             return "not-compared"
-        if self.differences:
+        if self.differences or self.stated_results:
             return "different"
         if self.blanks:
             return "blanks-filled"
@@ -73,6 +75,11 @@ class PaperCheck:
             return both(
                 "Văn bản TRÁI với sổ: đây là một dự thảo cũ, không có dòng đỏ “Bản nháp”, và sổ chưa từng ghi quyết định như vậy.",
                 "The paper CONTRADICTS the log: it is an earlier draft without a red draft line, and the log never recorded such a decision.",
+            )
+        if self.stated_results and not self.differs:
+            return both(
+                "Nội dung KHÁC sổ: chỗ trống được điền tên đơn vị, hình thức khen thưởng hoặc số tiền mà sổ không xác nhận.",
+                "The text DIFFERS from the log's: a blank names a unit, an award or an amount, which the log does not confirm.",
             )
         if self.overtaken:
             return both(
@@ -132,21 +139,26 @@ class PaperCheck:
         return was_searched and self.rebuilt is None
 
     @property
-    def is_disputed(self) -> bool:
-        """Whether the paper keeps an audit from passing."""
-        return self.differs or self.is_contradicted or self.is_unmatched
+    def stated_results(self) -> list[FilledBlank]:
+        """The blanks that name a unit, an award or an amount."""
+        return [one for one in self.blanks if one.statements]
 
     @property
-    def needs_reading(self) -> bool:
-        """Whether the paper may state a result that the log's end does not, in a blank or because the result has changed."""
-        return bool(self.changes or self.overtaken or any(one.statements for one in self.blanks))
+    def is_disputed(self) -> bool:
+        """Whether the paper says something that the log does not, or never did."""
+        return self.comparison == "different" or self.is_contradicted or self.is_unmatched
+
+    @property
+    def passes(self) -> bool:
+        """Whether the text was compared, is the log's apart from ordinary blanks, and is not out of date."""
+        return self.comparison in {"same", "blanks-filled"} and not self.overtaken
 
     @property
     def needs_text_caveat(self) -> bool:
-        """Whether the checkpoint agrees, and the text gives a finding. Filled blanks give none, except in an attachment."""
+        """Whether the checkpoint agrees, and the text gives a finding. Ordinary blanks give none, except in an attachment."""
         if self.state != "continued" or self.is_text_confirmed:
             return False
-        return self.rebuilt is None or self.differs or self.paper.attachment is not None
+        return self.comparison in {"different", "not-compared"} or self.paper.attachment is not None
 
     def checkpoint_caveat(self) -> Caveat:
         """Return the finding for a paper whose checkpoint the log does not continue."""
@@ -178,8 +190,14 @@ class PaperCheck:
             "state": self.state,
             "text_confirmed": self.is_text_confirmed,
             "comparison": self.comparison,
+            "passes": self.passes,
             "blanks": [
-                {"label": one.label, "text": one.text, "is_amount": one.is_amount}
+                {
+                    "label": one.label,
+                    "text": one.text,
+                    "is_amount": one.is_amount,
+                    "statements": list(one.statements),
+                }
                 for one in self.blanks
             ],
             "overtaken": [
@@ -252,6 +270,10 @@ def check_texts(checks: Sequence[PaperCheck], inspection: Inspection) -> list[Pa
     for size, indexes in by_size.items():
         papers = [checks[index].paper for index in indexes]
         for index, rebuilt in zip(indexes, inspection.rebuild(papers, size), strict=True):
-            changes = inspection.changes_after(size, rebuilt.cycle if rebuilt else None)
-            completed[index] = replace(checks[index], rebuilt=rebuilt, changes=changes)
+            cycle = rebuilt.cycle if rebuilt else None
+            changes = inspection.changes_after(size, cycle)
+            check = replace(checks[index], rebuilt=rebuilt, changes=changes)
+            if rebuilt is None or check.stated_results:
+                check = replace(check, figures=inspection.figures(size, cycle))
+            completed[index] = check
     return completed

@@ -23,6 +23,7 @@ from thidua.audit.paper_differences import (
 from thidua.audit.repair.concerns import by_office, most_serious
 from thidua.audit.verdict import (
     describe_key_replacements,
+    describe_reading,
     describe_steps,
     distinct_changes,
     list_unproven,
@@ -214,7 +215,7 @@ def _remark_on_blanks(found: Verified) -> list[str]:
         remarks.append(
             both(vi, f"Part V has papers with amounts that the log cannot confirm ({count}).")
         )
-    if count := sum(any(one.statements for one in check.blanks) for check in found.papers):
+    if count := sum(bool(check.stated_results) for check in found.papers):
         vi = f"Có {count} văn bản mà phần điền thêm nêu tên đơn vị, hình thức khen thưởng hoặc số tiền. Sổ KHÔNG xác nhận các câu đó; nguyên văn in tại phần V hoặc phụ lục."
         en = f"In {count} of the papers, a blank names a unit, an award or an amount. The log does NOT confirm those sentences, which part V or the annex prints whole."
         remarks.append(both(vi, en))
@@ -443,14 +444,13 @@ def _add_blanks(page: _Page, papers: Sequence[PaperCheck]) -> None:
 
 
 def _describe_paper(check: PaperCheck, scope: Scope) -> list[str]:
-    if check.paper.is_excused:
-        return [concat(both("CHƯA đối chiếu", "NOT compared"), ": ", check.paper.fault, ".")]
     if check.state != "continued":
         return [concat(check.text_finding, " ", check.finding)]
     lines = [
         check.text_finding,
         *(one.text for one in check.overtaken),
         *describe_blanks(check.blanks),
+        *describe_reading(check),
     ]
     if check.rebuilt is None:
         vi = "Thay YEAR bằng mã ghi trong ngoặc sau tên năm thi đua ở phần VI."

@@ -535,14 +535,11 @@ def needed_keys(kept: KeptReceipts) -> set[str]:
 
 
 def unused_file_caveats(kept: KeptReceipts) -> Iterator[Caveat]:
-    """Name each file of a folder that was left out. A damaged file of receipts could have contradicted the log."""
+    """Name each file of a folder that was left out. It could be a paper, or receipts that contradict the log."""
     for path, reason in kept.unused.items():
         name = printable(str(path)[-200:], 200)
         vi = f"Không đọc được biên nhận từ tệp {name}"
         en = f"No receipts could be read from the file {name}"
-        if path.suffix.lower() != ".jws":
-            yield Caveat("file-not-used", "V18", None, vi, en)
-            continue
         summary = both(f"{vi}.", f"{en}.")
         vi += f": {printable(in_language(reason, Language.VI), 200)}"
         en += f": {printable(in_language(reason, Language.EN), 200)}"

@@ -160,7 +160,7 @@ class Review:
         for check in self.papers:
             if check.state == "continued":
                 passed["V11"] += 1
-            elif not check.paper.is_excused:
+            else:
                 self.caveats.add(check.checkpoint_caveat())
         return passed
 

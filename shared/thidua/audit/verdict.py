@@ -43,6 +43,23 @@ _LOSS_SHOWN = both(
     "No conclusion: a restore lost a part of the log, and the auditor must weigh the effect.",
 )
 _DIFFERS = both(" ĐÃ TÌM THẤY KHÁC BIỆT.", " A DIFFERENCE WAS FOUND.")
+_UNPASSED = {
+    "different": both("CÓ VĂN BẢN KHÁC SỔ", "These papers DIFFER from the log"),
+    "unmatched": both(
+        "CÓ TỆP KHÔNG GIỐNG VĂN BẢN NÀO LẬP TỪ SỔ", "These files resemble NO paper of the log"
+    ),
+    "contradicted": both(
+        "CÓ QUYẾT ĐỊNH TRÁI VỚI KẾT QUẢ TRONG SỔ",
+        "These decisions CONTRADICT what the log has since decided",
+    ),
+    "not-compared": both(
+        "CÓ VĂN BẢN CHƯA ĐƯỢC ĐỐI CHIẾU NỘI DUNG", "The text of these papers was NOT compared"
+    ),
+    "overtaken": both(
+        "CÓ VĂN BẢN KHÔNG CÒN ĐÚNG VỚI SỔ (không phải dấu hiệu giả mạo)",
+        "These papers are OUT OF DATE, which is no sign of forgery",
+    ),
+}
 _PAPER_GROUPS = {
     "different": both("khác sổ", "different from the log's"),
     "overtaken": both("không còn phù hợp với sổ", "overtaken by the log"),
@@ -87,14 +104,14 @@ def format_verdict(verified: Verified) -> str:
 
 
 def verdict_paragraphs(verified: Verified) -> list[str]:
-    """Return what is said of the disputed papers, of the log, of its restores, and of all papers."""
+    """Return what is said of the papers that have not passed, of the log, of its restores, and of all papers."""
     lead = both("Về phần bị mất", "The loss")
     losses = [concat(lead, ": ", caveat.summary) for caveat in verified.losses]
     log = [_judge_log(verified)]
     if verified.log_verdict is Verdict.HOLDS and not verified.holds:
         differs = any(caveat.kind == "repair-differs" for caveat in verified.losses)
         log.insert(0, concat(_LOSS_SHOWN, _DIFFERS if differs else ""))
-    return [*name_disputed_papers(verified), *log, *losses, *_count_papers(verified)]
+    return [*_name_unpassed_papers(verified), *log, *losses, *_count_papers(verified)]
 
 
 def _judge_log(verified: Verified) -> str:
@@ -103,7 +120,7 @@ def _judge_log(verified: Verified) -> str:
     if verified.log_verdict is not Verdict.HOLDS:
         return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified.summary)
     heading = both("ĐÚNG", "Passed")
-    if name_disputed_papers(verified) or not verified.holds:
+    if not verified.passes:
         heading = both("Về sổ", "The log")
     proven = both(
         f"{verified.size} mục của sổ đều có chữ ký hợp lệ, không bị sửa sau khi niêm phong và được xét đúng quy tắc.",
@@ -128,14 +145,6 @@ def _count_papers(verified: Verified) -> list[str]:
         concat(f"{counts[group]} ", text) for group, text in _PAPER_GROUPS.items() if counts[group]
     )
     sentences = [concat(both("Về văn bản", "The papers"), ": ", join("; ", groups), ".")]
-    outdated = both(
-        "Văn bản có kết quả đã thay đổi về sau (không phải dấu hiệu giả mạo)",
-        "Papers whose results changed later, which is no sign of forgery",
-    )
-    sentences += _name_papers(
-        outdated,
-        [check for check in verified.papers if check.overtaken and not check.is_contradicted],
-    )
     if any(change.before for check in verified.papers for change in check.changes or ()):
         sentences.append(
             both(
@@ -152,21 +161,41 @@ def _group_of(check: PaperCheck) -> str:
     return check.comparison
 
 
-def name_disputed_papers(verified: Verified) -> list[str]:
-    """Return the sentences that name the papers that differ from the log's or resemble none, and the decisions that it contradicts."""
-    differing = both("CÓ VĂN BẢN KHÁC SỔ", "These papers DIFFER from the log")
-    contradicted = both(
-        "CÓ QUYẾT ĐỊNH TRÁI VỚI KẾT QUẢ TRONG SỔ",
-        "These decisions CONTRADICT what the log has since decided",
-    )
-    unmatched = both(
-        "CÓ TỆP KHÔNG GIỐNG VĂN BẢN NÀO LẬP TỪ SỔ", "These files resemble NO paper of the log"
-    )
-    return [
-        *_name_papers(differing, [check for check in verified.papers if check.differs]),
-        *_name_papers(unmatched, [check for check in verified.papers if check.is_unmatched]),
-        *_name_papers(contradicted, [check for check in verified.papers if check.is_contradicted]),
-    ]
+def _name_unpassed_papers(verified: Verified) -> list[str]:
+    """Return the sentences that name the papers that keep the audit from passing, each under its reason."""
+    reasons: dict[str, list[PaperCheck]] = {heading: [] for heading in _UNPASSED.values()}
+    for check in verified.papers:
+        if reason := _reason_of(check):
+            reasons[_UNPASSED[reason]].append(check)
+    return [line for heading, checks in reasons.items() for line in _name_papers(heading, checks)]
+
+
+def _reason_of(check: PaperCheck) -> str | None:
+    if check.is_contradicted:
+        return "contradicted"
+    if check.comparison == "different":
+        return "different"
+    if check.is_unmatched:
+        return "unmatched"
+    if check.overtaken:
+        return "overtaken"
+    # The verdict on the log names a paper whose checkpoint it does not continue.
+    if check.state == "continued" and not check.passes:
+        return "not-compared"
+    return None
+
+
+def describe_reading(check: PaperCheck) -> list[str]:
+    """Return the sentence that says what a person must still compare."""
+    if check.stated_results:
+        vi = "Hãy tự so các câu điền thêm có nêu đơn vị, hình thức khen thưởng hoặc số tiền với kết quả trong sổ."
+        en = "Compare the sentences in its blanks that name a unit, an award or an amount with the log's results yourself."
+        return [both(vi, en)]
+    if check.state == "continued" and check.rebuilt is None:
+        vi = "Hãy tự so từng tên đơn vị, điểm, thứ hạng, số phiếu và số tiền trên văn bản với kết quả trong sổ, hoặc xin tệp Word để chương trình so."
+        en = "Compare each name, score, rank, vote and amount on the paper with the log's results yourself, or ask for its Word file."
+        return [both(vi, en)]
+    return []
 
 
 def _name_papers(heading: str, checks: list[PaperCheck]) -> list[str]:

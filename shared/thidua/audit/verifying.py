@@ -89,6 +89,11 @@ class Verified:
         return self.size > 0 and all(result.verdict in good for result in self.results)
 
     @property
+    def passes(self) -> bool:
+        """Whether every check passed, and so did the text of every paper."""
+        return self.holds and all(check.passes for check in self.papers)
+
+    @property
     def log_verdict(self) -> Verdict:
         """The verdict on the log as it stands, whatever a restore lost."""
         if self.fails:
@@ -109,6 +114,7 @@ class Verified:
             "size": self.size,
             "root": self.root,
             "holds": self.holds,
+            "passes": self.passes,
             "fails": self.fails,
             "log": str(self.log_verdict),
             "loss": [
@@ -239,8 +245,8 @@ def _inspect(task: Task, findings: Findings) -> tuple[tuple[Year, ...] | None, d
     """Compare the papers' text with the log, and return the years and the records if the task asks for them."""
     verdicts = {result.check: result.verdict for result in findings.results()}
     # Documents and explanations trust the entries, so they are built only from a log that follows the rules.
-    is_sound = all(
-        verdicts[check] is Verdict.HOLDS for check in ("V01", "V02", "V03", "V06", "V13")
+    is_sound = verdicts["V03"] is not Verdict.FAILS and all(
+        verdicts[check] is Verdict.HOLDS for check in ("V01", "V02", "V06", "V13")
     )
     years = None
     records: dict[int, Step] = {}

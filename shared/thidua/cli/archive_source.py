@@ -128,10 +128,10 @@ def exit_on_archive_error() -> Iterator[None]:
 
 
 def verdict_exit_code(verified: Verified) -> int:
-    """Return 4 for a log that fails, 9 if something is unchecked or a paper disagrees with the log, and otherwise 0."""
+    """Return 4 for a log that fails, 9 if something is unchecked or a paper has not passed, and otherwise 0."""
     if verified.fails:
         return EXIT_FAILS
-    if verified.holds and not any(check.is_disputed for check in verified.papers):
+    if verified.passes:
         return 0
     return EXIT_NOT_CHECKED
 

@@ -14,7 +14,7 @@ from thidua.audit.paper_files import (
     is_paper_file,
     list_evidence,
     parse_codes,
-    read_evidence_file,
+    read_paper_file,
     read_papers,
 )
 from thidua.audit.printable_report import REBUILT_FOLDER, Scope, render_report
@@ -48,7 +48,7 @@ _POLICY_FILE: Final = "policy.txt"
 @dataclass(frozen=True, slots=True)
 class AuditReport:
     """
-    The result of :func:`audit_log`, which is true only if the log passed and no paper differs from it or contradicts it.
+    The result of :func:`audit_log`, which is true only if the log passed, and every paper was compared and is the log's.
 
     ``path`` is the printable report. ``verified`` has each check, warning and paper; it is ``None`` if the log
     failed while it was being copied.
@@ -148,11 +148,11 @@ def _read_evidence(given: str | Path | Iterable[str | Path], into: Path) -> Publ
             papers += unopened
             for file in files:
                 if is_paper_file(file):
-                    papers += read_evidence_file(file, file.relative_to(path).as_posix())
+                    papers += read_paper_file(file, file.relative_to(path).as_posix())
                 else:
                     found.append(file)
         elif is_paper_file(path):
-            papers += read_evidence_file(path, path.name)
+            papers += read_paper_file(path, path.name)
         else:
             named.append(path)
     return PublisherEvidence(read_receipt_files(named, found=found), papers=papers)

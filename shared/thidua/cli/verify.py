@@ -23,10 +23,10 @@ from thidua.audit.paper_files import find_papers_among_attachments, read_papers
 from thidua.audit.review import PublisherEvidence
 from thidua.audit.verdict import (
     describe_key_replacements,
+    describe_reading,
     describe_steps,
     distinct_changes,
     format_verdict,
-    name_disputed_papers,
     offer_rebuilt_paper,
     summarise_changes,
 )
@@ -61,10 +61,7 @@ VERDICT_LABELS = {
 }
 
 _MAX_LISTED_RECORDS = 1000
-_STRICT_FAILURE = both(
-    "KHÔNG ĐẠT --strict: có cảnh báo, hoặc có văn bản cần đọc lại.",
-    "--strict fails on the warnings, or on what a paper below needs you to read.",
-)
+_STRICT_FAILURE = both("KHÔNG ĐẠT --strict: có cảnh báo.", "--strict fails on the warnings.")
 
 
 @command_help(
@@ -72,7 +69,7 @@ _STRICT_FAILURE = both(
     Kiểm tra một bản sao của sổ.
 
     Lấy mã nhận dạng sổ (FINGERPRINT) từ biên bản lập sổ, không lấy từ trang web. Mã thoát 0: mọi phép kiểm đã
-    chạy và đều đạt; 4: có phép kiểm không đạt; 9: có điều chưa kiểm được, hoặc có văn bản khác sổ hay không còn đúng.
+    chạy và đều đạt; 4: có phép kiểm không đạt; 9: có điều chưa kiểm được, hoặc có văn bản chưa đối chiếu được, khác sổ hay không còn đúng.
     """,
     examples=[
         "thidua archive copy https://thidua.example.vn copy --fingerprint FINGERPRINT",
@@ -185,7 +182,7 @@ def verify_folder(
 
     Take the key fingerprint from the paper record that was made when the log was set up, not from the site.
     Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked,
-    or a paper differs from the log or is out of date.
+    or a paper was not compared, differs from the log or is out of date.
     """
     trust = TrustAnchor.from_options(policy, fingerprint)
     source = open_archive(str(folder), trust, read_token_file)
@@ -224,25 +221,13 @@ def verify_folder(
         raise typer.Exit(EXIT_FAILS)
     if code := verdict_exit_code(verified):
         raise typer.Exit(code)
-    if _name_outdated_papers(verified):
-        raise typer.Exit(EXIT_NOT_CHECKED)
-
-
-def _name_outdated_papers(found: Verified) -> list[str]:
-    """Return the line that names the genuine papers whose results the log has since changed, if there are any."""
-    names = [one.paper.name for one in found.papers if one.overtaken and not one.is_contradicted]
-    if not names:
-        return []
-    heading = both("CÓ VĂN BẢN KHÔNG CÒN ĐÚNG VỚI SỔ", "These papers are OUT OF DATE")
-    return [concat(heading, f": {', '.join(names)}.")]
 
 
 def _fails_on_warnings(found: Verified) -> bool:
     # Scripts rely on the code 4 that --strict has always given for a repair without a difference.
     is_repaired = any(one.kind == "repair-no-difference" for one in found.caveats)
     is_intact = found.log_verdict is Verdict.HOLDS
-    has_warnings = bool(found.caveats) or any(paper.needs_reading for paper in found.papers)
-    return has_warnings and (found.holds or (is_intact and is_repaired))
+    return bool(found.caveats) and (found.holds or (is_intact and is_repaired))
 
 
 def report(found: Verified) -> str:
@@ -253,7 +238,7 @@ def report(found: Verified) -> str:
 def _report_in_both_languages(found: Verified, papers: list[str]) -> str:
     checks = [*map(_format_check, found.results), *_format_details(found)]
     checks += format_coverage(found.coverage)
-    conclusion = [_format_conclusion(found), *_name_outdated_papers(found)]
+    conclusion = [_format_conclusion(found)]
     if found.losses:
         conclusion.insert(0, format_verdict(found))
     return str(
@@ -267,11 +252,8 @@ def _report_answer_first(found: Verified, papers: Sequence[str] = (), *, strict:
     unchecked = [one for one in found.results if one.verdict is Verdict.NOT_CHECKED]
     others = [one for one in found.results if one not in failed + unchecked]
     fails_on_warnings = strict and _fails_on_warnings(found)
-    answer = [_format_answer(found)]
-    if verdict_exit_code(found) == 0:
-        answer = [*_name_outdated_papers(found), *answer]
     return _join_sections(
-        [_STRICT_FAILURE] if fails_on_warnings else answer,
+        [_STRICT_FAILURE] if fails_on_warnings else [_format_answer(found)],
         [_format_check(one) for one in failed + unchecked],
         papers,
         _format_caveats(found),
@@ -323,12 +305,17 @@ def _format_papers(found: Verified, source: str, options: list[str]) -> list[str
             *(one.text for one in check.overtaken),
             *describe_blanks(check.blanks),
             *list_cut_statements(check.blanks),
+            *describe_reading(check),
             *offer_rebuilt_paper(check, source, options),
             *summarise_changes(check),
         ]
         lines.append(
             join("\n      ", [both("Văn bản", "Paper") + f" {check.paper.name}", *details])
         )
+    if figures := dict.fromkeys(one for check in found.papers for one in check.figures):
+        heading = both("Kết quả trong sổ, để đối chiếu", "The log's results, to compare")
+        rows = (concat(f"{one.cycle} · ", one.name, ": ", one.text) for one in figures)
+        lines.append(join("\n      ", [heading, *rows]))
     for change in distinct_changes(found):
         details = [
             concat(both("Thay đổi", "Change"), f" {change.cycle}: ", change.result),
@@ -436,7 +423,7 @@ def _format_conclusion(verified: Verified) -> str:
             concat(f"KHÔNG ĐÚNG: {failure.check}", location, "."),
             f"Verification failed: {failure.check}.",
         )
-    if verified.holds and name_disputed_papers(verified):
+    if verified.holds and not verified.passes:
         return format_verdict(verified)
     if verified.holds:
         return _format_success(verified)

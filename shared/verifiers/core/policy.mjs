@@ -65,15 +65,14 @@ export async function findPolicy(archive, claimed, fingerprint) {
   return null;
 }
 
-// Return a warning if the archive lists a key after the trusted one. A fingerprint from the archive would prove nothing.
+// Return a finding if the archive lists a key after the trusted one. A fingerprint from the archive would prove nothing.
 export async function findNewerKey(archive, trusted) {
   if (!(await readLogKeys(archive)).slice(0, -1).some(({ vkey }) => vkey === trusted.vkey)) return null;
-  return {
-    kind: "newer-fingerprint",
-    check: "V03",
+  const summary = {
     vi: "Sổ nêu một mã nhận dạng mới hơn; mã cũ không loại được bản do người giữ khóa cũ lập. Đề nghị xin biên bản mới từ cơ quan chủ trì, không lấy mã từ trang web, rồi kiểm tra lại.",
-    en: "the log names a newer key fingerprint, and yours cannot rule out a copy by a holder of the old keys. Get the new one from the authority, never from the site, and verify again",
+    en: "The log names a newer key fingerprint, and yours cannot rule out a copy by a holder of the old keys. Get the new one from the authority, never from the site, and verify again.",
   };
+  return { kind: "newer-fingerprint", check: "V03", severity: "inconclusive", ...summary, summary };
 }
 
 async function withCheckDigits(digits, length = 4) {

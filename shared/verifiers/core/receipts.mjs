@@ -49,12 +49,11 @@ export async function parseReceiptFiles(files) {
   return kept;
 }
 
-// Return the caveat for a file of a folder that was left out. A damaged file of receipts could have contradicted the log.
+// Return the caveat for a file of a folder that was left out. It could be a paper, or receipts that contradict the log.
 export function unusedFileCaveat(path) {
   const name = path.replace(/\p{C}/gu, "?");
   const summary = { vi: `Không đọc được biên nhận từ tệp ${name}.`, en: `No receipts could be read from the file ${name}.` };
-  const severity = /\.jws$/i.test(name) ? "inconclusive" : "warning";
-  return { kind: "file-not-used", check: "V18", severity, position: null, subject: null, ...summary, summary };
+  return { kind: "file-not-used", check: "V18", severity: "inconclusive", position: null, subject: null, ...summary, summary };
 }
 
 export class ReceiptReview {

@@ -57,10 +57,11 @@ function conclusionBox(outcome, title, text) {
   return box;
 }
 
-function conclude({ holds, fails, checks, caveats, omitted, size, summary }, damaged) {
+function conclude({ holds, fails, checks, caveats, omitted, papers, size, summary }, damaged) {
   const numbers = (verdict) => checks.filter((result) => result.verdict === verdict).map(({ check }) => check).join(", ");
   const titles = (verdict) => checks.filter((result) => result.verdict === verdict).map(({ check }) => `“${CHECK_TITLES[check]}”`).join(", ");
-  const limit = "Kết luận này không xác nhận điểm, thứ hạng hay kết quả biểu quyết là đúng; xem phần V.";
+  const unread = papers.length ? "Nội dung các văn bản CHƯA được đối chiếu. " : "";
+  const limit = `${unread}Kết luận này không xác nhận điểm, thứ hạng hay kết quả biểu quyết là đúng; xem phần V.`;
   if (fails) {
     return conclusionBox("fails", "KHÔNG ĐẠT", `${summary?.vi ?? `Bản sao không đạt yêu cầu ${titles("fails")}.`} Sai lệch thuộc nội dung kiểm tra ${numbers("fails")}. Đề nghị giữ nguyên bản sao và các biên nhận làm bằng chứng, đồng thời yêu cầu đơn vị vận hành giải trình.`);
   }

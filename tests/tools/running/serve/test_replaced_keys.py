@@ -100,7 +100,7 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
             papers.append(replace_keys(served)["key_fingerprint"])
             assert papers[-1] in served.start()
         archive = served.wait_until_verifiable(record_new_unit(served.url, root)).public
-        assert [audit(archive, paper) for paper in papers] == [(0, True), (0, True), (0, False)]
+        assert [audit(archive, paper) for paper in papers] == [(9, True), (9, True), (0, False)]
 
         remaining = "the log's key was replaced; still to be replaced: 2 other keys;"
         wait_until(lambda: remaining in warnings(served), lambda: warnings(served))
@@ -129,7 +129,7 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
             succeeded(restored.admin("restore", *backup, "--accept-former-key"))
             restored.start()
             archive = restored.wait_until_verifiable(record_new_unit(restored.url, root)).public
-            assert [audit(archive, paper) for paper in papers[1:]] == [(0, True), (0, False)]
+            assert [audit(archive, paper) for paper in papers[1:]] == [(9, True), (0, False)]
 
     with Served(tmp_path, "outdated") as outdated:
         backup = (tmp_path / "backup-3", "--keys", tmp_path / "keys-2", *REASON)
