@@ -260,7 +260,7 @@ def test_an_excerpt_is_quoted_from_the_file_that_it_names(page: str) -> None:
 def test_only_the_upgrade_pages_name_a_release() -> None:
     release = re.compile(r"\b(?:releases?|bản|before|from|than|least) 0\.\d+\.0\b", re.IGNORECASE)
     naming = {page.name for page in listed("docs/*.md") if release.search(text(page))}
-    assert naming <= {"upgrade.md", "nang-cap.md"}
+    assert naming <= {"upgrade.md", "nang-cap.md", "earlier-releases.md", "ban-cu.md"}
 
 
 def test_every_page_of_the_manual_is_reached_from_an_index() -> None:

@@ -13,8 +13,6 @@ PAGES = [page.relative_to(DOCS).as_posix() for page in sorted(DOCS.glob("vi/van-
 SHELL_BLOCK = re.compile(r"^ *```sh\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 TWIN = re.compile(r"<!-- twin: (.+) -->")
 COMMAND = re.compile(r"(deploy/admin|thidua admin|make|docker|sudo) ")
-ONLY_IN_ENGLISH = {"deploy/admin compose exec redis redis-server --version"}
-"""For an operator who has replaced the pinned image, which the Vietnamese pages do not describe."""
 
 
 def sections(page):
@@ -45,7 +43,7 @@ def test_no_command_in_the_english_prose_is_left_out(page):
         (heading, span)
         for heading, section in sections(page).items()
         for span in SPAN.findall(english_twin(section))
-        if COMMAND.match(span) and span not in section and span not in ONLY_IN_ENGLISH
+        if COMMAND.match(span) and span not in section
     ]
     assert missing == []
 

@@ -46,7 +46,7 @@ def test_only_a_development_version_has_an_open_judge_version() -> None:
 def test_the_changelog_has_only_the_newest_entry_which_states_its_judge_version() -> None:
     stated = re.findall(r"^## (\d\S+) .*\n\n(?:Judge version (\d+)\.)?", changelog(), re.MULTILINE)
     assert stated == [(current_version().partition(".dev")[0], str(NEWEST))], (
-        f'begin the entry with "Judge version N.", as {COMMAND} does, and move an earlier one to the upgrade page'
+        f'begin the entry with "Judge version N.", as {COMMAND} does, and move an earlier one to docs/operate/earlier-releases.md'
     )
 
 
