@@ -50,7 +50,10 @@ def test_the_demo_tells_its_outcome_in_a_few_lines_of_one_language(outcome: dict
     for words in ("Lào Cai 98,5", "Cờ thi đua của Bộ (đã tặng)", "Đứng đầu năm tới"):
         assert (words in vi, words in en) == (True, False)
     assert ("Lào Cai 98.5" in en, "chair" in en, "chair" in vi) == (True, True, False)
-    assert len(en.splitlines()) < 10
+    assert "“Sở VHTTDL” is a province's department of culture, sports and tourism." in en
+    assert len(en.splitlines()) < 12
+    differing = {**outcome, "fingerprints_equal": True, "verified": False}
+    assert "DIFFERENT" in describe_outcome(differing, read_scenario(SEED), Language.EN)
 
 
 # Not marked "system", so that make test plays one whole year through Redis and the real services.

@@ -27,6 +27,7 @@ from thidua.language import both, concat
 # These imports take seconds, so they come after the first progress message.
 lazy from services.tools.demo.demo_keys import with_demo_keys
 lazy from services.tools.demo.format import read_scenario, split_scenario_at_day_or_line
+lazy from services.tools.demo.four_events import describe_four_events
 lazy from services.tools.demo.log_reading import follow_entries
 lazy from services.tools.demo.mail_preview import ENVIRONMENT, start_preview
 lazy from services.tools.demo.narration import Narrator
@@ -40,6 +41,7 @@ lazy from services.tools.demo.results import (
     describe_next_lines,
     describe_next_steps,
     describe_outcome,
+    names_in,
 )
 lazy from services.tools.demo.sample_report import SampleReport
 lazy from services.tools.demo.sandbox import Sandbox, sandbox
@@ -206,7 +208,10 @@ def _run(
             )
         # Only new entries are printed from here on, so that the outcome and the next steps share the last screen.
         if not as_json and until is None:
-            typer.echo(f"\n{describe_outcome(outcome, year, language)}")
+            events = describe_four_events(
+                box.entries(), box.read, names_in(year, language), language
+            )
+            typer.echo(f"\n{describe_outcome(outcome, year, language, events)}")
         if remaining:
             typer.echo(describe_next_lines(remaining, language), err=True)
         if next_steps:

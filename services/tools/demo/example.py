@@ -15,6 +15,7 @@ from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
 from services.tools.demo.format import Scenario, read_scenario
+from services.tools.demo.four_events import describe_four_events
 from services.tools.demo.log_reading import read_entries
 from services.tools.demo.narration import Narrator
 from services.tools.demo.player import ScenarioPlayer
@@ -77,9 +78,11 @@ def main(site: str) -> None:
         links = list(_invite_offices(door, root, scenario, site, language))
         player.wait_until_caught_up()
         outcome = _fetch_outcome(scenario)
+        names = names_in(scenario, language)
+        events = describe_four_events(_read_log(scenario), _read_page, names, language)
         lines = [
             "",
-            describe_outcome(outcome, scenario, language),
+            describe_outcome(outcome, scenario, language, events),
             next(iter(prepare_paper_record(HOME))),
             "",
             both(f"Xem kết quả: {site}/", f"See the results: {site}/en/"),
@@ -129,15 +132,18 @@ def _read_log(scenario: Scenario, after: int = 0) -> list[Entry]:
     return asyncio.run(read_entries(redis_url, after))
 
 
-def _fetch_outcome(scenario: Scenario) -> dict[str, Any]:
-    """Return the year's results, and whether read models that are rebuilt from the log equal those being served."""
+def _read_page(path: str) -> dict[str, Any]:
     try:
-        with httpx.Client(base_url=PAGES_URL, timeout=60, trust_env=False) as pages:
-            response = pages.get("/v1/outcome", params={"cycle": scenario.first_cycle})
-            outcome = response.raise_for_status().json()
-            served = pages.get("/v1/fingerprints").raise_for_status().json()
+        response = httpx.get(PAGES_URL + path, timeout=60, trust_env=False)
+        return dict(response.raise_for_status().json())
     except httpx.HTTPError:
         raise PagesUnavailableError(PAGES_URL) from None
+
+
+def _fetch_outcome(scenario: Scenario) -> dict[str, Any]:
+    """Return the year's results, and whether read models that are rebuilt from the log equal those being served."""
+    outcome = _read_page(f"/v1/outcome?cycle={scenario.first_cycle}")
+    served = _read_page("/v1/fingerprints")
     entries = _read_log(scenario)
     rebuilt = fingerprints_of_log(entries[: served["position"]])
     return {**outcome, "fingerprints_equal": rebuilt == served["fingerprints"]}

@@ -2,7 +2,8 @@
 
 import shlex
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import takewhile
 from pathlib import Path
 from shutil import which
 from typing import Any, Final
@@ -15,7 +16,8 @@ from services.tools.installation.runtime.forking import SOURCE_ROOT
 from thidua.client.identity import read_key
 from thidua.clock import LOCAL
 from thidua.contracts import wire_names
-from thidua.contracts.units import RegulationIssuedV4, UnitRegisteredV2
+from thidua.contracts.units import ClusterFormed, RegulationIssuedV4, UnitRegisteredV2
+from thidua.language import Language
 from thidua.refusals import CATALOGUE
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
@@ -24,14 +26,15 @@ from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 lazy from services.tools.demo.format import Line, Scenario
 lazy from services.tools.demo.sandbox import Sandbox
-lazy from thidua.language import Language
 
 SHOWN: Final = 5
 """The number of upcoming scenario lines to show."""
 
 
-def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language) -> str:
-    """Describe the year's results in a few lines, with the names that the scenario gives to units and titles."""
+def describe_outcome(
+    outcome: dict[str, Any], year: Scenario, language: Language, events: Iterable[str] = ()
+) -> str:
+    """Describe the year's results in a few lines, with the names that the scenario gives, and then its four *events*."""
     t = language.choose
     names = names_in(year, language)
 
@@ -44,6 +47,7 @@ def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language
     )
     lines = [
         f"{year.setup.title} ({t('THỬ NGHIỆM', 'SANDBOX')})",
+        *(_explain_names(year) if language is Language.EN else ()),
         f"{t('Xếp hạng', 'Ranking')}: {ranking or '–'}",
     ]
     groups: dict[str, list[str]] = {}
@@ -56,8 +60,6 @@ def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language
     lines += [f"{label}: {named(*units)}" for label, units in groups.items()]
     chair, deputies = named(outcome["chair"]), named(*outcome["deputies"])
     reward, signatures = f"{outcome['reward_total']:,}", outcome["signatures"]
-    entries, refused = outcome["entries"], outcome["refused"]
-    is_equal = outcome["fingerprints_equal"]
     lines += [
         t(
             f"Đứng đầu năm tới: {chair}; cấp phó: {deputies}",
@@ -67,15 +69,34 @@ def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language
             f"Chữ ký giao ước năm tới: {signatures}. Tiền thưởng: {reward.replace(',', '.')} đồng.",
             f"Signatures of next year's pledge: {signatures}. Rewards: {reward} đồng.",
         ),
-        t(
-            f"Sổ có {entries} mục, {refused} bị từ chối. Số liệu dựng lại từ sổ: {'khớp' if is_equal else 'KHÔNG KHỚP'}.",
-            f"The log has {entries} entries, {refused} refused. Figures rebuilt from it: {'equal' if is_equal else 'NOT EQUAL'}.",
-        ),
     ]
     if intended := dict.fromkeys(CATALOGUE[line.expect] for line in year.lines if line.expect):
         reasons = "; ".join(t(refusal.title_vi, refusal.title_en) for refusal in intended)
         lines.append(f"{t('Kịch bản cố ý gửi sai', 'Refused as the scenario intends')}: {reasons}.")
-    return "\n".join(lines)
+    return "\n".join([*lines, *events, _describe_replay(outcome, language)])
+
+
+def _explain_names(year: Scenario) -> Iterator[str]:
+    """Yield what an English reader needs, because a scenario's title and its units' names are Vietnamese."""
+    clusters = (line.data for line in year.lines if line.type in wire_names(ClusterFormed))
+    if cluster := next((data["name_en"] for data in clusters if data.get("name_en")), None):
+        yield f"In English: {cluster}."
+    units = [line.data for line in year.lines if line.type in wire_names(UnitRegisteredV2)]
+    columns = zip(*(data.get("short_vi", "").split() for data in units), strict=False)
+    shared = " ".join(words[0] for words in takewhile(lambda words: len(set(words)) == 1, columns))
+    kinds = {data["kind"] for data in units}
+    if shared.startswith("Sở ") and len(kinds) == 1:
+        yield f"“{shared}” is a province's department of {WORDS['unit kind'][kinds.pop()].en.lower()}."
+
+
+def _describe_replay(outcome: dict[str, Any], language: Language) -> str:
+    entries, refused = outcome["entries"], outcome["refused"]
+    vi = f"Phát lại độc lập cả {entries} mục của sổ ({refused} mục bị từ chối)"
+    en = f"An independent replay of all {entries} entries ({refused} of them refused)"
+    # Under Compose, the example compares only the figures.
+    if outcome["fingerprints_equal"] and outcome.get("verified", True):
+        return language.choose(f"{vi} cho đúng các kết quả trên.", f"{en} gave the same results.")
+    return language.choose(f"{vi} cho KẾT QUẢ KHÁC.", f"{en} gave DIFFERENT results.")
 
 
 def names_in(year: Scenario, language: Language) -> dict[str, str]:

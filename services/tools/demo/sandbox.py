@@ -101,7 +101,7 @@ class Sandbox:
 
     def fetch_election_setup(self, cycle: str, ballot: str) -> dict[str, Any]:
         """Fetch a secret ballot's election set-up from the reporting API; the services must have caught up first."""
-        response = self._get_json(f"/v1/cycles/{cycle}/ballots/{ballot}/election")
+        response = self.read(f"/v1/cycles/{cycle}/ballots/{ballot}/election")
         return dict(response["data"])
 
     def outcome(self, cycle: str = "") -> dict[str, Any]:
@@ -112,7 +112,7 @@ class Sandbox:
         models rebuilt from the log match those being served. ``verified`` is true if every entry is signed
         and replaying the log gives the same decisions.
         """
-        outcome = self._get_json("/v1/outcome", cycle=cycle or self.scenario.first_cycle)
+        outcome = self.read("/v1/outcome", cycle=cycle or self.scenario.first_cycle)
         entries = self.entries()
         served = self._served_fingerprints(len(entries))
         rejudged = self.replay_decisions(entries)
@@ -125,12 +125,12 @@ class Sandbox:
         """Return the site's fingerprints at *position*. A busy machine repeats those of an earlier one for a while."""
         deadline = time.monotonic() + _FINGERPRINT_SECONDS
         while True:
-            served = self._get_json("/v1/fingerprints")
+            served = self.read("/v1/fingerprints")
             if served["position"] >= position or time.monotonic() > deadline:
                 return dict(served["fingerprints"])
             time.sleep(0.1)
 
-    def _get_json(self, path: str, **params: str) -> dict[str, Any]:
+    def read(self, path: str, **params: str) -> dict[str, Any]:
         """Return a JSON response of the reporting API; raise ``ReportingRequestError`` if the request fails."""
         try:
             url, auth = (
