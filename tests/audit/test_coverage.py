@@ -73,8 +73,8 @@ def test_full_coverage_does_not_prove_that_nothing_was_dropped(operator, tmp_pat
         assert line in report(found)
 
 
-@pytest.mark.parametrize(("name", "code"), [("notes.db", 0), ("damaged.JWS", 9)])
-def test_each_unusable_file_of_a_folder_is_named(operator, tmp_path, name, code):
+@pytest.mark.parametrize("name", ["notes.db", "damaged.JWS"])
+def test_each_unusable_file_of_a_folder_is_named(operator, tmp_path, name):
     folder = tmp_path / "receipts"
     (folder / "sla").mkdir(parents=True)
     (folder / "sla" / "phone.txt").write_text("\n".join(operator.kept))
@@ -91,7 +91,7 @@ def test_each_unusable_file_of_a_folder_is_named(operator, tmp_path, name, code)
         [unused] = [one for one in document["caveats"] if one["kind"] == "file-not-used"]
         assert name in unused["vi"]
         assert name in unused["en"]
-        assert Report(document).checks["V18"] == code
+        assert Report(document).checks["V18"] == 9
         assert sum(office["with_receipt"] for office in document["coverage"]) == 1
 
 

@@ -72,7 +72,7 @@ def test_imported_awards_and_the_officers_of_unopened_years_are_in_force(tmp_pat
     assert (row["unit"], row["year"], row["title"]) == ("LCA", "2010", "Bằng khen")
     chairs = (one for one in read_table(out, "officers") if one["office"] == "chair")
     assert [(one["year"], one["status"]) for one in chairs] == [
-        ("2020", "carried-over"),
+        ("2020", "recognised"),
         ("2021", "recognised"),
     ]
 

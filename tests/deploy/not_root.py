@@ -52,7 +52,7 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         new = Checkout.clone(stack, "new")
         new.run("cp ../old/deploy/.env ../usb/thidua.env")
         new.run("rm deploy/.env")
-        command = find_command("deploy/admin recover /mnt").strip()
+        command = find_command("khoa-2026-11-25 /mnt/nas").strip()
         command = command.replace("/mnt/usb", "../usb").replace("/mnt/nas", "../old-data/backups")
         rehearsed = new.run(f"{command} --rehearse <<< '{PASSPHRASE}'")
         require("RESTORED AS A TEST" in rehearsed, rehearsed)

@@ -94,7 +94,7 @@ def test_the_models_fit_the_servers_openapi_document(site):
         method = getattr(thidua.Client, f"read_{name.lower()}")
         has_history = any(one["name"] == "as_of" for one in operation["parameters"])
         assert ("as_of" in method.__annotations__) == has_history
-    assert (len(ROUTES), found) == (6, FROM_ELSEWHERE_IN_THE_ANSWER)
+    assert (len(ROUTES), found) == (7, FROM_ELSEWHERE_IN_THE_ANSWER)
 
 
 async def test_the_year_2020_is_read_with_exact_figures_and_dates(client):
