@@ -2,6 +2,7 @@
 
 import io
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Final
 
 lazy import segno  # keeps the QR library out of startup
@@ -47,13 +48,7 @@ class Provenance:
         """Return the checkpoint as a QR code in PNG format, or ``None`` if there is no checkpoint yet."""
         if self.checkpoint is None:
             return None
-
-        image = io.BytesIO()
-        code = segno.make(self.checkpoint.text, error="m")
-        # Uncompressed, because deflate output differs between zlib builds.
-        code.save(image, kind="png", scale=6, border=2, compresslevel=0)
-        image.seek(0)
-        return image
+        return io.BytesIO(_draw_qr_code(self.checkpoint.text))
 
     @property
     def sandbox_warning(self) -> str | None:
@@ -73,3 +68,12 @@ def provenance_at_position(
     sealed = origin is not None and position <= files.size
     checkpoint = unsigned(origin, position, files.root(position)) if origin and sealed else None
     return Provenance(position, checkpoint, sandbox)
+
+
+# All papers of a year carry the same checkpoint.
+@lru_cache(maxsize=4)
+def _draw_qr_code(text: str) -> bytes:
+    image = io.BytesIO()
+    # Uncompressed, because deflate output differs between zlib builds.
+    segno.make(text, error="m").save(image, kind="png", scale=6, border=2, compresslevel=0)
+    return image.getvalue()

@@ -265,9 +265,19 @@ def _add_rows(grid: Any, table: a.Table, rows: Sequence[Sequence[str]], *, bold:
         row = deepcopy(blank._tr)  # noqa: SLF001 - python-docx has no public way
         for run, text in zip([*row.iter(qn("w:r"))], texts, strict=True):
             if text:
-                run.text = xml_safe(text)
+                _fill_empty_run(run, xml_safe(text))
         blank._tr.addprevious(row)  # noqa: SLF001 - python-docx has no public way
     blank._tr.getparent().remove(blank._tr)  # noqa: SLF001 - python-docx has no public way
+
+
+def _fill_empty_run(run: Any, text: str) -> None:
+    """Write the same XML as ``run.text = text``, which takes several times as long as a plain text needs."""
+    if text and text.isprintable() and text == text.strip():
+        content = run.makeelement(qn("w:t"))
+        content.text = text
+        run.append(content)
+    else:
+        run.text = text
 
 
 def _name_in_capitals(name: str) -> str:
