@@ -16,6 +16,7 @@ from tests.bench.backups import FULL_BACKUPS, SHORT_BACKUPS, measure_backups
 from tests.bench.baseline import start_interpreter
 from tests.bench.closed_years import measure_closed_years
 from tests.bench.cluster_sizes import FULL_SIZES, SHORT_SIZES, measure_cluster_sizes
+from tests.bench.command_starts import measure_command_starts
 from tests.bench.commit_point import Sizes, measure_commit_point, measure_rate
 from tests.bench.desk import Crowd, desk_used
 from tests.bench.door import door_measured, door_memory
@@ -47,6 +48,7 @@ from tests.bench.staff_titles import titles_measured
 from tests.bench.starting import started
 from tests.bench.sustained import load_held
 from tests.bench.table_reader import imports_measured
+from tests.bench.tenth_year import measure_tenth_year, measure_tenth_year_audit
 from tests.bench.trustee import trustee_timed
 from tests.bench.verifying import measure_verify
 from tests.bench.voting import voted
@@ -76,6 +78,9 @@ LONG: Final = (
     "verify",
     "backups",
     "sizes",
+    "tenth-year",
+    "tenth-year-audit",
+    "commands",
 )
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -128,7 +133,7 @@ def _options() -> argparse.Namespace:
         "--province",
         type=Path,
         metavar="FOLDER",
-        help="keep the data of the parts pages, verify, sizes and closed-years here and reuse it",
+        help="keep the data of the parts pages, verify, sizes, closed-years and tenth-year here and reuse it",
     )
     parser.add_argument("--json", type=Path, help="write the figures into this file too")
     return parser.parse_args()
@@ -181,6 +186,8 @@ def main() -> int:
             if "hall" in parts:
                 measure_hall(report, folder / "hall", 64, 1 if options.short else 3)
             _run_import_parts(report, folder, parts, short=options.short)
+            kept = (options.keep or folder).resolve()
+            _run_history_parts(report, folder, kept, parts, short=options.short)
     print(report.table())
     runs, events, many, _ = SHORT if options.short else FULL
     document = report.document(runs=runs, events=events, most=many, short=options.short)
@@ -189,6 +196,19 @@ def main() -> int:
     else:
         print(document)
     return 0
+
+
+def _run_history_parts(
+    report: Report, folder: Path, kept: Path, parts: Sequence[str], *, short: bool
+) -> None:
+    clusters = 2 if short else 100
+    history = kept / f"history-{clusters}"
+    if "tenth-year" in parts:
+        measure_tenth_year(report, folder / "tenth-year", history, clusters)
+    if "tenth-year-audit" in parts:
+        measure_tenth_year_audit(report, folder / "tenth-year-audit", history, clusters)
+    if "commands" in parts:
+        measure_command_starts(report, folder / "commands", 1 if short else 5)
 
 
 def _run_import_parts(report: Report, folder: Path, parts: Sequence[str], *, short: bool) -> None:

@@ -37,6 +37,7 @@ MOST_RATIOS = {
     ("large", "Scores tab"): 0.2,
     ("large", "review of one correction"): 0.2,
     ("large", "ranking with as_of"): 0.25,
+    ("large", "thidua paper"): 0.75,
 }
 MOST_MIB_AFTER_VIEWS = 350
 MIXED_VIEWS = 200
@@ -79,7 +80,7 @@ class Site:
 
 
 @contextmanager
-def serving(folder, about, variables):
+def serving(folder, about, variables, ready=None):
     port = free_port()
     settings = {
         "THIDUA_DATABASE_URL": f"sqlite:///{folder}/read.sqlite3",
@@ -95,7 +96,7 @@ def serving(folder, about, variables):
 
         def answers():
             try:
-                return site.http.get(site.desk).is_success
+                return site.http.get(ready or site.desk).is_success
             except httpx.TransportError:
                 return False
 

@@ -19,15 +19,18 @@ from itertools import batched
 from pathlib import Path
 from typing import Final
 
+from services.archive.store import Archive
 from services.reporting.engine.database import open_engine, sqlite_url
 from services.reporting.projector.live import Projector
 from services.tools.demo.format import Line, Scenario, parse_scenario
 from tests.bench import province
-from tests.reporting.archives import archive_in
+from tests.reporting.archives import AcceptAllAuthenticity
 from tests.support.paths import SEED
 from thidua.clock import from_ms, local_day
 from thidua.garbage_collection import collect_seldom
 from thidua.log.entry import read_entry
+from thidua.signing import SigningKey, payload_of
+from thidua.tlog.notes import NoteSigner
 
 FIRST_YEAR: Final = 2024
 _ONCE: Final = frozenset(
@@ -93,18 +96,21 @@ def history_scenario(clusters: int, years: int) -> Scenario:
 def _entries(folder: Path, clusters: int, years: int) -> list[tuple[int, bytes]]:
     played = folder / "entries"
     if not played.exists():
-        home = folder / "keys"
-        shutil.rmtree(home, ignore_errors=True)
-        home.mkdir(parents=True)
-        _, entries = province.play_province(history_scenario(clusters, years), home)
+        shutil.rmtree(folder / "keys", ignore_errors=True)
+        folder.mkdir(parents=True, exist_ok=True)
+        _, entries = province.play_province(history_scenario(clusters, years), folder)
         played.write_bytes(b"\n".join(raw for _, raw in entries))
     return list(enumerate(played.read_bytes().split(b"\n"), 1))
 
 
-def _seal(folder: Path, entries: Sequence[tuple[int, bytes]]) -> None:
+def seal(folder: Path, entries: Sequence[tuple[int, bytes]]) -> None:
+    """Seal a played log into *folder*, with its own key from ``keys`` beside that folder."""
+    key = SigningKey.from_pem((folder.parent / "keys/reporting.pem").read_bytes())
+    origin = json.loads(payload_of(read_entry(*entries[0]).jws or b""))["aud"]
     draft = folder.with_name("unfinished")
     shutil.rmtree(draft, ignore_errors=True)
-    archive = archive_in(draft)
+    archive = Archive(draft, NoteSigner(origin, key), lambda: AcceptAllAuthenticity(origin))
+    archive.start()
     for batch in batched(entries, _BATCH, strict=False):
         archive.seal(list(batch))
     archive.stop()
@@ -125,7 +131,7 @@ def write_years(folder: Path, release: str, clusters: int, years: Sequence[int])
         part = entries[: sum(day <= _last_day(year) for day in days)]
         sealed, into = folder / f"sealed-{year}", folder / release / str(year)
         if not sealed.exists():
-            _seal(sealed, part)
+            seal(sealed, part)
         into.mkdir()
         (into / "archive").symlink_to(sealed)
         began = time.process_time()
