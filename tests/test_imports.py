@@ -96,6 +96,7 @@ def test_a_circle_through_a_package_that_fails_from_one_side_is_found(tmp_path):
     [
         ("thidua", {"pydantic", "httpx", "typer"}),
         ("thidua.cli.keys", {"thidua.audit.paper_files"}),
+        ("services.tools.auditing.commands", {"docx", "fastapi", "faststream", "redis"}),
         ("services.portal.app", OFFICE_LIBRARIES),
     ],
 )
@@ -103,3 +104,17 @@ def test_a_start_does_not_load_what_only_some_requests_need(module, unneeded):
     loaded = run_python("-c", f"import sys, {module}; print(*sys.modules, sep='\\n')")
 
     assert unneeded & set(loaded) == set()
+
+
+def test_a_publisher_loads_only_the_topic_of_its_event():
+    program = """
+import sys, thidua
+from thidua.client.outgoing import Outgoing
+
+thidua.connect
+report = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")
+Outgoing.of(report.word(), "BO/CUM/2026", report, event_id="report").check()
+print(*(name for name in sys.modules if name.startswith("thidua.contracts.topics.")))
+"""
+
+    assert run_python("-c", program) == ["thidua.contracts.topics.reports"]

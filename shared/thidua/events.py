@@ -1,14 +1,14 @@
 """
 The model of every event type, named after the type: ``report-submitted`` is ``ReportSubmitted``.
 
-A name stands for all versions of its type. ``make golden`` generates this file.
+A name stands for all versions of its type, and loads its topic on first use. ``make golden`` generates this file.
 """
 
-from thidua.contracts.ballots import BallotEventWithdrawn
-from thidua.contracts.base import EvidenceV3 as Evidence
-from thidua.contracts.pledges import PledgeEventWithdrawn
-from thidua.contracts.topics.awards import AwardDecidedV2 as AwardDecided
-from thidua.contracts.topics.awards import (
+lazy from thidua.contracts.ballots import BallotEventWithdrawn
+lazy from thidua.contracts.base import EvidenceV3 as Evidence
+lazy from thidua.contracts.pledges import PledgeEventWithdrawn
+lazy from thidua.contracts.topics.awards import AwardDecidedV2 as AwardDecided
+lazy from thidua.contracts.topics.awards import (
     AwardDowngraded,
     AwardRefused,
     AwardRevoked,
@@ -16,14 +16,14 @@ from thidua.contracts.topics.awards import (
     QuotaSet,
     ResultNotified,
 )
-from thidua.contracts.topics.classes import ClassesAdopted, UnitClassed
-from thidua.contracts.topics.commendations import (
+lazy from thidua.contracts.topics.classes import ClassesAdopted, UnitClassed
+lazy from thidua.contracts.topics.commendations import (
     CommendationDecided,
     CommendationProposed,
     CommendationRefused,
     CommendationRevoked,
 )
-from thidua.contracts.topics.conference import (
+lazy from thidua.contracts.topics.conference import (
     AttendanceRecorded,
     ClusterReportSubmitted,
     ConferenceAdjourned,
@@ -37,23 +37,23 @@ from thidua.contracts.topics.conference import (
     RankingApproved,
     ScoresAccepted,
 )
-from thidua.contracts.topics.dossiers import (
+lazy from thidua.contracts.topics.dossiers import (
     DossierAppraised,
     DossierCompleted,
     DossierReceived,
     DossierReturned,
     DossierSubmitted,
 )
-from thidua.contracts.topics.evidence import EvidenceChecked, EvidenceDeleted, PaperAttached
-from thidua.contracts.topics.evidence import EvidenceStoredV2 as EvidenceStored
-from thidua.contracts.topics.honours import HonourRulesSetV2 as HonourRulesSet
-from thidua.contracts.topics.honours import HonoursDecidedV2 as HonoursDecided
-from thidua.contracts.topics.inspections import (
+lazy from thidua.contracts.topics.evidence import EvidenceChecked, EvidenceDeleted, PaperAttached
+lazy from thidua.contracts.topics.evidence import EvidenceStoredV2 as EvidenceStored
+lazy from thidua.contracts.topics.honours import HonourRulesSetV2 as HonourRulesSet
+lazy from thidua.contracts.topics.honours import HonoursDecidedV2 as HonoursDecided
+lazy from thidua.contracts.topics.inspections import (
     InspectionPlanned,
     InspectionRecorded,
     ShortcomingMended,
 )
-from thidua.contracts.topics.keys import (
+lazy from thidua.contracts.topics.keys import (
     AccessGranted,
     AccessRevoked,
     InvitationAccepted,
@@ -65,19 +65,21 @@ from thidua.contracts.topics.keys import (
     ReadTokenIssued,
     ReadTokenRevoked,
 )
-from thidua.contracts.topics.keys import KeyRegisteredV2 as KeyRegistered
-from thidua.contracts.topics.log import ClockAdvanced, ClockCorrected, LogOpened, LogRestored
-from thidua.contracts.topics.log import JudgeActivatedV2 as JudgeActivated
-from thidua.contracts.topics.movement import (
+lazy from thidua.contracts.topics.keys import KeyRegisteredV2 as KeyRegistered
+lazy from thidua.contracts.topics.log import ClockAdvanced, ClockCorrected, LogOpened, LogRestored
+lazy from thidua.contracts.topics.log import JudgeActivatedV2 as JudgeActivated
+lazy from thidua.contracts.topics.movement import (
     ExampleAdopted,
     ExampleFollowed,
     ExampleReported,
     MovementApproved,
     MovementLaunched,
 )
-from thidua.contracts.topics.nominations import EligibilityDeterminedV2 as EligibilityDetermined
-from thidua.contracts.topics.nominations import NominationSubmitted, StateTitleProposed
-from thidua.contracts.topics.officers import (
+lazy from thidua.contracts.topics.nominations import (
+    EligibilityDeterminedV2 as EligibilityDetermined,
+)
+lazy from thidua.contracts.topics.nominations import NominationSubmitted, StateTitleProposed
+lazy from thidua.contracts.topics.officers import (
     ChairElected,
     DeputyElected,
     OfficerCarriedOver,
@@ -87,7 +89,7 @@ from thidua.contracts.topics.officers import (
     OfficerTermEnded,
     RecognitionRefused,
 )
-from thidua.contracts.topics.pledge import (
+lazy from thidua.contracts.topics.pledge import (
     PledgeConcluded,
     PledgeContinued,
     PledgeDeclined,
@@ -96,17 +98,17 @@ from thidua.contracts.topics.pledge import (
     PledgeSent,
     PledgeSigned,
 )
-from thidua.contracts.topics.pledge import PledgeDraftedV3 as PledgeDrafted
-from thidua.contracts.topics.pledge import TargetResultReportedV2 as TargetResultReported
-from thidua.contracts.topics.pledge import TargetRevisedV2 as TargetRevised
-from thidua.contracts.topics.recording import (
+lazy from thidua.contracts.topics.pledge import PledgeDraftedV3 as PledgeDrafted
+lazy from thidua.contracts.topics.pledge import TargetResultReportedV2 as TargetResultReported
+lazy from thidua.contracts.topics.pledge import TargetRevisedV2 as TargetRevised
+lazy from thidua.contracts.topics.recording import (
     DisputeAnswered,
     RecordConfirmed,
     RecordDisputed,
     RecordingEnded,
     RecordingGranted,
 )
-from thidua.contracts.topics.registry import (
+lazy from thidua.contracts.topics.registry import (
     AuthorityEstablished,
     ClusterFormed,
     ClusterOrganised,
@@ -122,22 +124,22 @@ from thidua.contracts.topics.registry import (
     UnitShared,
     UnitSplit,
 )
-from thidua.contracts.topics.registry import AwardImportedV2 as AwardImported
-from thidua.contracts.topics.registry import UnitRegisteredV2 as UnitRegistered
-from thidua.contracts.topics.registry import UnitRenamedV2 as UnitRenamed
-from thidua.contracts.topics.reports import PeriodReportedV2 as PeriodReported
-from thidua.contracts.topics.reports import ReportDateKept, ReportWithdrawn
-from thidua.contracts.topics.reports import ReportSubmittedV3 as ReportSubmitted
-from thidua.contracts.topics.rulebook import (
+lazy from thidua.contracts.topics.registry import AwardImportedV2 as AwardImported
+lazy from thidua.contracts.topics.registry import UnitRegisteredV2 as UnitRegistered
+lazy from thidua.contracts.topics.registry import UnitRenamedV2 as UnitRenamed
+lazy from thidua.contracts.topics.reports import PeriodReportedV2 as PeriodReported
+lazy from thidua.contracts.topics.reports import ReportDateKept, ReportWithdrawn
+lazy from thidua.contracts.topics.reports import ReportSubmittedV3 as ReportSubmitted
+lazy from thidua.contracts.topics.rulebook import (
     BaseSalarySet,
     DeadlineExtended,
     DossierRequirementsSet,
     ExtensionCancelled,
 )
-from thidua.contracts.topics.rulebook import CalendarPublishedV2 as CalendarPublished
-from thidua.contracts.topics.rulebook import RegulationIssuedV4 as RegulationIssued
-from thidua.contracts.topics.rulebook import RulebookAdoptedV5 as RulebookAdopted
-from thidua.contracts.topics.scoring import (
+lazy from thidua.contracts.topics.rulebook import CalendarPublishedV2 as CalendarPublished
+lazy from thidua.contracts.topics.rulebook import RegulationIssuedV4 as RegulationIssued
+lazy from thidua.contracts.topics.rulebook import RulebookAdoptedV5 as RulebookAdopted
+lazy from thidua.contracts.topics.scoring import (
     AdjustmentProtested,
     BonusApproved,
     BonusClaimed,
@@ -148,14 +150,14 @@ from thidua.contracts.topics.scoring import (
     ScoresAgreed,
     ScoringClosed,
 )
-from thidua.contracts.topics.scoring import CrossCheckRecordedV3 as CrossCheckRecorded
-from thidua.contracts.topics.scoring import ProtestResolvedV2 as ProtestResolved
-from thidua.contracts.topics.scoring import RankingConsolidatedV3 as RankingConsolidated
-from thidua.contracts.topics.scoring import ScoreCorrectedV4 as ScoreCorrected
-from thidua.contracts.topics.scoring import ScoreProtestedV3 as ScoreProtested
-from thidua.contracts.topics.scoring import ScoreReviewedV2 as ScoreReviewed
-from thidua.contracts.topics.scoring import ScoreSheetSubmittedV3 as ScoreSheetSubmitted
-from thidua.contracts.topics.secret_ballots import (
+lazy from thidua.contracts.topics.scoring import CrossCheckRecordedV3 as CrossCheckRecorded
+lazy from thidua.contracts.topics.scoring import ProtestResolvedV2 as ProtestResolved
+lazy from thidua.contracts.topics.scoring import RankingConsolidatedV3 as RankingConsolidated
+lazy from thidua.contracts.topics.scoring import ScoreCorrectedV4 as ScoreCorrected
+lazy from thidua.contracts.topics.scoring import ScoreProtestedV3 as ScoreProtested
+lazy from thidua.contracts.topics.scoring import ScoreReviewedV2 as ScoreReviewed
+lazy from thidua.contracts.topics.scoring import ScoreSheetSubmittedV3 as ScoreSheetSubmitted
+lazy from thidua.contracts.topics.secret_ballots import (
     CredentialRegistered,
     ElectionDrafted,
     ElectionFixed,
@@ -172,9 +174,9 @@ from thidua.contracts.topics.secret_ballots import (
     TrusteePublished,
     TrusteeSharesSealed,
 )
-from thidua.contracts.topics.takedowns import FileTakenDown, PersonalDataErased, TextWithheld
-from thidua.contracts.topics.typing_errors import TypingErrorConfirmed, TypingErrorStated
-from thidua.contracts.topics.voting import (
+lazy from thidua.contracts.topics.takedowns import FileTakenDown, PersonalDataErased, TextWithheld
+lazy from thidua.contracts.topics.typing_errors import TypingErrorConfirmed, TypingErrorStated
+lazy from thidua.contracts.topics.voting import (
     BallotClosed,
     BallotExtended,
     BallotOpened,
@@ -201,7 +203,7 @@ from thidua.contracts.topics.voting import (
     VoteRecorded,
     WrittenOpinionReceived,
 )
-from thidua.contracts.topics.year import (
+lazy from thidua.contracts.topics.year import (
     CycleClosed,
     CycleOpened,
     ExceptionGranted,
@@ -210,7 +212,7 @@ from thidua.contracts.topics.year import (
     SuspensionLifted,
     UnitSuspended,
 )
-from thidua.contracts.units import CycleEventWithdrawn, RegistryEventWithdrawn
+lazy from thidua.contracts.units import CycleEventWithdrawn, RegistryEventWithdrawn
 
 __all__ = [
     "AccessGranted",

@@ -3,11 +3,11 @@
 from collections.abc import Iterable
 from typing import Final
 
-from thidua.contracts import event_of
-from thidua.contracts.units import UnitRegisteredV2
 from thidua.errors import RejectError
 from thidua.language import both
 lazy from thidua.client.outgoing import Outgoing
+lazy from thidua.contracts import wire_names
+lazy from thidua.contracts.topics.registry import UnitRegisteredV2
 
 EXAMPLE_UNITS: Final = {letter * 2: f"Sở Nội vụ tỉnh {letter}" for letter in "ABCDE"}
 """The names, by code."""
@@ -34,7 +34,10 @@ class ExampleUnitError(RejectError):
 def require_no_example_unit(events: Iterable[Outgoing]) -> None:
     """Raise :class:`ExampleUnitError` if an event registers a unit with the example's code and name."""
     for event in events:
-        if event_of(event.type) is UnitRegisteredV2:
-            name = event.data["name_vi"]
-            if EXAMPLE_UNITS.get(event.data["unit"]) == name:
-                raise ExampleUnitError(event.id, name)
+        name = EXAMPLE_UNITS.get(str(event.data.get("unit")))
+        if (
+            name
+            and name == event.data.get("name_vi")
+            and event.type in wire_names(UnitRegisteredV2)
+        ):
+            raise ExampleUnitError(event.id, name)

@@ -1,11 +1,11 @@
 """Blocking calls in daemon threads. Unlike those of ``asyncio.to_thread``, one that hangs does not keep the process from exiting."""
 
-import asyncio
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import copy_context
+lazy import asyncio
 
 
 def settle[ResultT](outcome: Future[ResultT], function: Callable[[], ResultT]) -> None:

@@ -33,8 +33,8 @@ from thidua.client.door_client import JOSE, DoorClient, Publisher
 from thidua.client.evidence import RequestStatement, say
 from thidua.clock import to_ms
 from thidua.contracts import service_of
-from thidua.deciding.log_index import ChainHead
 from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua.signing.chain_head import ChainHead
 lazy from tests.bench.figures import Report
 
 EACH: Final = 2

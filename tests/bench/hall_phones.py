@@ -13,7 +13,7 @@ from tests.bench.page_scripts import script_constant
 from tests.support.paths import ROOT as REPOSITORY
 from thidua.client.access import ACCESS_HEADER
 from thidua.client.door_client import JOSE
-from thidua.deciding.log_index import ChainHead
+from thidua.signing.chain_head import ChainHead
 
 
 class Timers(NamedTuple):

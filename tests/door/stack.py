@@ -25,9 +25,9 @@ from tests.support.waiting import PATIENCE
 from thidua.client.door_client import Publisher
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import SERVICES, service_of
-from thidua.deciding.log_index import ChainHead
 from thidua.log import Entry, Names
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
+from thidua.signing.chain_head import ChainHead
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
 lazy from thidua.deciding.genesis import Founding

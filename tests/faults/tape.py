@@ -18,8 +18,8 @@ from tests.faults.comparing import Year, read_models
 from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.contracts import SERVICES
-from thidua.deciding.log_index import ChainHead
 from thidua.signing import EMPTY_HASH
+from thidua.signing.chain_head import ChainHead
 from thidua_server.service.embedded_redis import RedisServer
 lazy from services.tools.demo.format import Scenario
 lazy from thidua.log import Entry

@@ -6,7 +6,7 @@ from typing import Any, override
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from thidua.clock import to_ms
-from thidua.contracts.registry import service_of
+from thidua.contracts.contract import service_of
 from thidua.deciding.batch import InboxItem, read_item
 from thidua.signing import parse_jws
 lazy from services.tools.demo.format import Line, Scenario

@@ -11,7 +11,7 @@ PATH = Path(__file__).parents[2] / "shared" / "thidua" / "events.py"
 HEAD = '''"""
 The model of every event type, named after the type: ``report-submitted`` is ``ReportSubmitted``.
 
-A name stands for all versions of its type. ``make golden`` generates this file.
+A name stands for all versions of its type, and loads its topic on first use. ``make golden`` generates this file.
 """
 '''
 
@@ -31,7 +31,7 @@ def exported():
 def source():
     lines = [HEAD]
     for name, kind in exported().items():
-        line = f"from {kind.__module__} import {kind.__name__}"
+        line = f"lazy from {kind.__module__} import {kind.__name__}"
         if name != kind.__name__:
             line += f" as {name}"
         lines.append(line)

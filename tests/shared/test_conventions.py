@@ -16,7 +16,8 @@ from tests.support.fixed_date import START
 from tests.support.paths import SOURCE_FOLDERS
 from thidua.clock import WallClock
 from thidua.contracts.base import Role
-from thidua.contracts.registry import CONTRACTS, SERVICES
+from thidua.contracts.contract import SERVICES
+from thidua.contracts.registry import CONTRACTS
 
 ROOT = Path(__file__).parents[2]
 SOURCES = sorted(path for top in SOURCE_FOLDERS for path in (ROOT / top).rglob("*.py"))

@@ -24,9 +24,9 @@ from thidua.contracts.rulebook import Question, Title
 from thidua.deciding import DerivedEvent
 from thidua.deciding.batch import Signer
 from thidua.deciding.derived_events import MOST_DATA_BYTES, derived_payload, fits_an_entry
-from thidua.deciding.log_index import ChainHead
 from thidua.log.entry import MAX_ENTRY_BYTES, write_recorded
 from thidua.signing import Algorithm, SigningKey, sign
+from thidua.signing.chain_head import ChainHead
 from thidua.voting import setup
 from thidua.voting.group import BELENIOS_2048
 

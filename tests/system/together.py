@@ -14,7 +14,7 @@ from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts.registry import service_of
+from thidua.contracts.contract import service_of
 from thidua.deciding import Judge, Judgement, Recorded
 lazy from thidua.contracts import Event, EventData
 lazy from thidua.deciding.registry import Frame

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 lazy from hypothesis.strategies import SearchStrategy
 
 from tests.units import year_2020 as year
-from thidua.contracts.registry import service_of
+from thidua.contracts.contract import service_of
 from thidua.contracts.remedies import REMEDIES, identifying_fields, withdrawing_service
 from thidua.contracts.units import JudgeActivated
 from thidua.contracts.withdrawal import Withdrawal

@@ -39,8 +39,9 @@ from thidua.contracts.units import (
     SignatureCheck,
 )
 from thidua.deciding.derived_events import derived_id
-from thidua.deciding.log_index import ChainHead, service_source
+from thidua.deciding.log_index import service_source
 from thidua.signing import SigningKey, header_of, parse_jws
+from thidua.signing.chain_head import ChainHead
 lazy from services.door.door import Door
 lazy from services.door.evidence.signatures import SignatureReader
 lazy from thidua.log import Entry

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from decimal import Decimal
 from typing import Any, Final, NamedTuple, TypeAlias
 
-import xlsxwriter
+lazy import xlsxwriter
 
 Cell: TypeAlias = str | int | Decimal | date | None
 """The value of a spreadsheet cell. A timestamp is a naive ``datetime`` in Vietnam's time zone."""

@@ -4,7 +4,6 @@ The ``thidua replay``, ``diff``, ``explain``, ``duties``, ``export``, ``minutes`
 Each command takes an archive as ``thidua verify`` does, and checks it against the trusted keys before reading it.
 """
 
-import asyncio
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -13,25 +12,16 @@ from datetime import datetime
 from hashlib import sha256
 from pathlib import Path
 from typing import Annotated, Any
+lazy import asyncio
 
 import typer
-from redis.exceptions import RedisError
+lazy from redis.exceptions import RedisError
 
-from services.common.installation.redis_connection import open_full_log_reader
 from services.reporting.projections.log.timeline import find_timeline_entry
 from services.reporting.projector.fingerprint import fingerprints_of_snapshot, projection_versions
 from services.tools.auditing import output
-from services.tools.auditing.dossiers import write_dossiers
-from services.tools.auditing.duties import compute_task_list, format_task_list
 from services.tools.auditing.explaining import RESULTS, explain
 from services.tools.auditing.exporting import DEFAULT_FORMATS, export
-from services.tools.auditing.minutes import (
-    format_minutes,
-    generate_minutes,
-    minutes_to_json_dict,
-    write_document,
-)
-from services.tools.auditing.papers import read_details, write_documents
 from services.tools.auditing.replaying import (
     changed_rows_between,
     find_read_model,
@@ -64,7 +54,17 @@ from thidua.errors import RejectError, ThiduaError
 from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveFaultError, FileNotServedError
 from thidua.tlog.prints import compare as compare_prints
-from thidua_server.service.stream_reader import new_client
+lazy from services.common.installation.redis_connection import open_full_log_reader
+lazy from services.tools.auditing.dossiers import write_dossiers
+lazy from services.tools.auditing.duties import compute_task_list, format_task_list
+lazy from services.tools.auditing.minutes import (
+    format_minutes,
+    generate_minutes,
+    minutes_to_json_dict,
+    write_document,
+)
+lazy from services.tools.auditing.papers import read_details, write_documents
+lazy from thidua_server.service.stream_reader import new_client
 
 EXIT_INTERNAL = 1
 EXIT_USAGE = 2
@@ -100,6 +100,10 @@ Redis = Annotated[
         )
     ),
 ]
+
+
+class _RedisUnavailableError(ThiduaError):
+    """A stand-in for the error of the Redis library, which is loaded only for ``--redis``."""
 
 
 class _UsageError(RejectError):
@@ -143,7 +147,7 @@ def _exit_on_error() -> Iterator[None]:
     except FileNotServedError as error:
         echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(EXIT_UNAVAILABLE) from None
-    except RedisError as error:
+    except _RedisUnavailableError as error:
         echo(concat("Redis ", both("không trả lời", "does not answer"), ": ", error), err=True)
         raise typer.Exit(EXIT_UNAVAILABLE) from None
     except RejectError as error:
@@ -679,7 +683,10 @@ def _open_log(
     refers to.
     """
     if redis is not None:
-        entries = asyncio.run(_read_redis_entries(redis))
+        try:
+            entries = asyncio.run(_read_redis_entries(redis))
+        except RedisError as error:
+            raise _RedisUnavailableError(str(error)) from None
         yield None, entries, _resolve_position(entries, at)
         return
     if source is None:

@@ -6,37 +6,6 @@ from dataclasses import replace
 from datetime import date
 from typing import Final
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.pages.filed_papers import FiledPapers
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.recording.records import Record, open_disputes
-from services.tools.auditing.awarding import explain_award
-from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.caveats import REPLAY_STOPPED, applies_to_result, review_log
-from services.tools.auditing.chain import Explanation, format_points_text
-from services.tools.auditing.classing import explain_performance_classes
-from services.tools.auditing.conclusions import conclude_with_outcome, conclude_without_outcome
-from services.tools.auditing.corrections import (
-    explain_corrections,
-    explain_superseded_events,
-    flag_outdated_results,
-    note_changed_names,
-)
-from services.tools.auditing.facts import CycleEvents, collect_cycle_events
-from services.tools.auditing.names import (
-    NoBallotNamedError,
-    check_ranked,
-    collect_names,
-    find_ballot,
-    name_the_authorities,
-    name_the_years,
-)
-from services.tools.auditing.pledging import explain_pledge, explain_unit
-from services.tools.auditing.replaying import replay_read_models
-from services.tools.auditing.scoring import explain_ranking
-from services.tools.auditing.ties import tied_for_the_last_place
-from services.tools.auditing.versions import explain_versions
-from thidua.audit.registered_keys import KeyLine, keys_of
 from thidua.clock import format_instant
 from thidua.contracts.ballots import OutcomeDecided
 from thidua.errors import RejectError
@@ -45,6 +14,37 @@ from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
 from thidua.text import display_date
 from thidua.words.codes import WORDS
+lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.portal.papers.pages.filed_papers import FiledPapers
+lazy from services.reporting.projections.log.timeline import timeline_entries_at_positions
+lazy from services.reporting.projections.recording.records import Record, open_disputes
+lazy from services.tools.auditing.awarding import explain_award
+lazy from services.tools.auditing.balloting import explain_ballot
+lazy from services.tools.auditing.caveats import REPLAY_STOPPED, applies_to_result, review_log
+lazy from services.tools.auditing.chain import Explanation, format_points_text
+lazy from services.tools.auditing.classing import explain_performance_classes
+lazy from services.tools.auditing.conclusions import conclude_with_outcome, conclude_without_outcome
+lazy from services.tools.auditing.corrections import (
+    explain_corrections,
+    explain_superseded_events,
+    flag_outdated_results,
+    note_changed_names,
+)
+lazy from services.tools.auditing.facts import CycleEvents, collect_cycle_events
+lazy from services.tools.auditing.names import (
+    NoBallotNamedError,
+    check_ranked,
+    collect_names,
+    find_ballot,
+    name_the_authorities,
+    name_the_years,
+)
+lazy from services.tools.auditing.pledging import explain_pledge, explain_unit
+lazy from services.tools.auditing.replaying import replay_read_models
+lazy from services.tools.auditing.scoring import explain_ranking
+lazy from services.tools.auditing.ties import tied_for_the_last_place
+lazy from services.tools.auditing.versions import explain_versions
+lazy from thidua.audit.registered_keys import KeyLine, keys_of
 lazy from thidua.audit.verified_archive import HeldFolder
 lazy from thidua.client.receipt_files import KeptReceipts
 

@@ -10,7 +10,6 @@ from services.reporting.engine.columns import canonical_json
 from services.reporting.projections.catalogue import ALL
 from services.reporting.queries.open_data import CURRENT
 from services.tools.auditing.exporting import DICTIONARY, SUMS
-from services.tools.auditing.names import with_names
 from thidua.clock import LOCAL, parse_instant
 from thidua.language import Language, both, concat, in_language, join
 from thidua.text import display_date
@@ -18,6 +17,7 @@ from thidua.tlog.release_ranges import UPGRADE_ADVICE, name_release_range
 lazy from services.tools.auditing.chain import Explanation, Note
 lazy from services.tools.auditing.dossiers import GeneratedDossier
 lazy from services.tools.auditing.exporting import ExportResult
+lazy from services.tools.auditing.names import with_names
 lazy from services.tools.auditing.replaying import RowChange
 lazy from thidua.audit.comparing import Compared
 lazy from thidua.tlog.notes import Checkpoint

@@ -13,12 +13,12 @@ from thidua.client.validation import form_faults
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES, wire_names
 from thidua.contracts.units import UnitRegisteredV2
-from thidua.deciding.log_index import ChainHead
 from thidua.errors import StopError
 from thidua.language import both, concat
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.signing import SigningKey as PrivateKey
+from thidua.signing.chain_head import ChainHead
 lazy from services.tools.demo.format import Line, Scenario
 
 UNIT_REGISTERED: Final = wire_names(UnitRegisteredV2)

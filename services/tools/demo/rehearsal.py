@@ -13,15 +13,16 @@ from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms
-from thidua.contracts.registry import service_of
+from thidua.contracts.contract import service_of
 from thidua.deciding.batch import BatchDecider, DecidedBatch, InboxItem, Signer, read_item
 from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import ChainHead, ServiceState
+from thidua.deciding.log_index import ServiceState
 from thidua.errors import RejectError, ThiduaError
 from thidua.language import both
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
+from thidua.signing.chain_head import ChainHead
 lazy from services.tools.demo.format import Scenario
 lazy from thidua.deciding import Judge
 

@@ -25,13 +25,14 @@ from thidua.clock import WallClock, from_ms, parse_rfc3339, to_ms
 from thidua.contracts import SERVICES, EventData
 from thidua.contracts.units import InvitationIssued, LogOpened, RecordingOfficeNamed
 from thidua.deciding.genesis import BY, FirstEntry, Founding, first_entries
-from thidua.deciding.log_index import ChainHead, id_key, recorded_event
+from thidua.deciding.log_index import id_key, recorded_event
 from thidua.errors import ThiduaError
 from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.log import FirstEntries, Names, write_recorded
 from thidua.release import development_warning
 from thidua.signing import Algorithm, parse_jws
+from thidua.signing.chain_head import ChainHead
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy

@@ -16,7 +16,6 @@ from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.contracts.units import ClockCorrected, InvitationAccepted, LogOpened
 from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.log_index import (
-    ChainHead,
     Opened,
     datetime_from_ms,
     id_key,
@@ -30,6 +29,7 @@ from thidua.errors import RejectError, StopError
 from thidua.language import both, concat, english, message_of
 from thidua.log.entry import Entry, read_entry
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
+from thidua.signing.chain_head import ChainHead
 
 _READ_AHEAD_BATCH: Final = 64
 

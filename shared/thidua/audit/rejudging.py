@@ -22,7 +22,6 @@ from thidua.deciding.derived_events import derived_payload
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.judge_versions import JudgeTooOldError
 from thidua.deciding.log_index import (
-    ChainHead,
     Opened,
     datetime_from_ms,
     judged_by,
@@ -35,6 +34,7 @@ from thidua.language import both, concat, english
 from thidua.log.entry import Entry, write_refused
 from thidua.refusals import Code
 from thidua.signing import parse_jws
+from thidua.signing.chain_head import ChainHead
 lazy from thidua.contracts import Event
 
 

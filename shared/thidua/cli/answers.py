@@ -11,10 +11,19 @@ from typing import Annotated, Any, Final
 import typer
 
 from thidua.cli.terminal import ask_secret, echo
-from thidua.client.client_proof import ProofFileError
-from thidua.client.door_client import NoReceiptError
-from thidua.client.holds import STAYS_QUEUED
-from thidua.client.identity import (
+from thidua.client.outbox_state import IN_LOG, State
+from thidua.errors import MalformedError, RejectError, RetryError, SignatureError, ThiduaError
+from thidua.language import Message, both, concat, join
+from thidua.os_errors import os_reason
+from thidua.refusals import CATALOGUE
+from thidua.tlog.faults import ArchiveFaultError
+from thidua.tlog.policy import PolicyFileError
+lazy from thidua.audit.authentic import NotAuthenticError
+lazy from thidua.audit.rejudging import NotFollowingError
+lazy from thidua.client.client_proof import ProofFileError
+lazy from thidua.client.door_client import NoReceiptError
+lazy from thidua.client.holds import STAYS_QUEUED
+lazy from thidua.client.identity import (
     Identity,
     KeyFileError,
     SettingsFileError,
@@ -22,22 +31,13 @@ from thidua.client.identity import (
     UnsetError,
     find_identity,
 )
-from thidua.client.lost_events import NotLostError, loss_reason
-from thidua.client.outbox import Item, NotInOutboxError, Outbox, State
-from thidua.client.outbox_state import IN_LOG
-from thidua.client.results import blocked_reason
-from thidua.errors import MalformedError, RejectError, RetryError, SignatureError, ThiduaError
-from thidua.language import Message, both, concat, join
-from thidua.os_errors import os_reason
-from thidua.refusals import CATALOGUE
-from thidua.refusals.fact_words import expectation
-from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.policy import PolicyFileError
-lazy from thidua.audit.authentic import NotAuthenticError
-lazy from thidua.audit.rejudging import NotFollowingError
+lazy from thidua.client.lost_events import NotLostError, loss_reason
+lazy from thidua.client.outbox import Item, NotInOutboxError, Outbox
 lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.client.results import blocked_reason
 lazy from thidua.custody.key_ceremony import OtherKeysError
 lazy from thidua.custody.record import OtherElectionError, OtherHistoryError
+lazy from thidua.refusals.fact_words import expectation
 lazy from thidua.voting.faults import BallotFaultError
 
 SCHEMA_VERSION: Final = 1

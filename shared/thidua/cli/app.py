@@ -83,6 +83,8 @@ def main() -> None:
     collect_seldom()
     # Python would otherwise examine every object once more, only to end the process.
     atexit.register(gc.freeze)
+    # httpx loads its own command line, with click, rich and pygments, unless that import fails.
+    sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]
     write_every_letter(sys.stdout, sys.stderr)
     with language_from_flag(sys.argv[1:]) as arguments:
         sys.argv[1:] = arguments

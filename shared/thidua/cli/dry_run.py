@@ -8,11 +8,11 @@ from thidua.cli.answers import Exit, note, show
 from thidua.client.rehearsal import Derived, Rehearsal, rehearse_events
 from thidua.client.trial import try_event
 from thidua.contracts import EventData
-from thidua.contracts.units import RankingConsolidatedV3
 from thidua.language import both, concat, join
 lazy from thidua.client.outgoing import Outgoing
 lazy from thidua.client.publisher_client import PublisherClient
 lazy from thidua.client.rehearsal import Trial
+lazy from thidua.contracts.units import RankingConsolidatedV3
 
 PATIENCE_SECONDS: Final = 30.0
 """How long a command waits for the site to catch up with the log."""

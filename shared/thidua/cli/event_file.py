@@ -11,9 +11,9 @@ from thidua.client.validation import FormFault, form_faults
 from thidua.errors import MalformedError
 from thidua.language import both, concat
 from thidua.refusals import Code
-from thidua.refusals.fact_words import expectation
 from thidua.signing.strict_json import parse_integer, parse_payload, reject_duplicate_keys
 from thidua.text import composed
+lazy from thidua.refusals.fact_words import expectation
 
 ATTRIBUTES: Final = ("correction", "replaces", "onbehalfof", "document", "stated")
 _DECODER: Final = json.JSONDecoder(object_pairs_hook=reject_duplicate_keys, parse_int=parse_integer)

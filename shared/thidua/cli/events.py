@@ -40,13 +40,13 @@ from thidua.client.results import undone_reason
 from thidua.client.sandbox_events import is_sandbox
 from thidua.client.validation import FormFaultsError
 from thidua.contracts import service_of
-from thidua.deciding.log_index import ChainHead
 from thidua.errors import RejectError, RetryError
 from thidua.example_units import require_no_example_unit
 from thidua.given_files import LARGE_FILE, read_file, read_stream
 from thidua.language import both, concat, english, join, message_of
 from thidua.os_errors import os_reason
 from thidua.refusals import Code
+from thidua.signing.chain_head import ChainHead
 from thidua.text_files import as_utf8, has_lost_letters
 lazy from thidua.client.outbox import Item
 lazy from thidua.client.outgoing import Outgoing

@@ -5,13 +5,13 @@ A thread cannot be cancelled from outside, so that code asks at each step whethe
 Outside such a call, the functions here see no cancellation.
 """
 
-import asyncio
 import time
 from collections.abc import Callable
 from concurrent.futures import Future, InvalidStateError, wait
 from contextlib import suppress
 from contextvars import ContextVar
 from typing import Any, Final
+lazy import asyncio
 
 from thidua.threads import start_in_thread, wait_for_thread
 

@@ -13,7 +13,6 @@ from typing import Any, Final, Literal, Self, TypedDict, Unpack, overload
 
 import httpx
 
-from thidua.client import typed_reads as routes
 from thidua.client.call import note_queued, on_cancellation, pause
 from thidua.client.cursor_trail import CursorTrail
 from thidua.client.door_client import DoorClient
@@ -41,9 +40,6 @@ from thidua.client.results import (
     undone_reason,
 )
 from thidua.client.trial import try_event
-from thidua.client.typed_reads import AsOf, Route, query_of
-from thidua.client.uploading import File, upload
-from thidua.client.uploads import EvidenceClient
 from thidua.client.validation import FormFault, FormFaultsError
 from thidua.contracts import EventData
 from thidua.errors import RejectError, RetryError, ThiduaError
@@ -52,7 +48,11 @@ from thidua.language import both
 from thidua.network import CertificateError
 from thidua.refusals import Code
 lazy from thidua import reads
+lazy from thidua.client import typed_reads as routes
 lazy from thidua.client.outbox import Item
+lazy from thidua.client.typed_reads import AsOf, Route, query_of
+lazy from thidua.client.uploading import File, upload
+lazy from thidua.client.uploads import EvidenceClient
 lazy from thidua.contracts.base import EvidenceV3
 
 _POLL_SECONDS: Final = 0.05

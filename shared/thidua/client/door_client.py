@@ -22,18 +22,18 @@ from thidua.client.answers import (
 )
 from thidua.client.client_proof import ClientProof
 from thidua.client.holds import COMMIT_POINT, is_signer_fault, problem_reason
-from thidua.client.receipts import RECEIPT_TYP
 from thidua.client.retry_after import parse_retry_after
 from thidua.client.type_names import closest_type
 from thidua.clock import format_instant
 from thidua.contracts import service_of
-from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, RetryError
 from thidua.language import both, concat
 from thidua.network import CertificateError, Transport
 from thidua.signing import SigningKey, parse_jws, sign
+from thidua.signing.chain_head import ChainHead
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import Checkpoint, read_checkpoint
+lazy from thidua.client.receipts import RECEIPT_TYP
 lazy from thidua.contracts.envelope import Seen
 
 JOSE = "application/jose"

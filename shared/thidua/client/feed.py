@@ -21,10 +21,10 @@ from thidua.client.cursor_trail import CursorTrail, position_of
 from thidua.client.feed_event import FeedEvent, of_type
 from thidua.client.long_polls import LongPolls
 from thidua.client.retry_after import parse_retry_after
-from thidua.contracts.units import LogRestored
 from thidua.errors import RejectError, RetryError, StopError, ThiduaError
 from thidua.language import Language, both, concat, in_language
 from thidua.network import Transport
+lazy from thidua.contracts.units import LogRestored
 
 __all__ = [
     "Feed",
@@ -149,7 +149,6 @@ def _short_event_type_name(event_type: str) -> str:
 
 
 _EVERYTHING: Final = FeedFilter()
-_RESTORES: Final = FeedFilter(types=(LogRestored.word(),))
 _NO_PROOF: Final = ClientProof()
 
 
@@ -257,7 +256,7 @@ class Feed:
     def _read_restored_positions(self) -> Iterator[int]:
         page = FeedPage(events=(), cursor="0", more=True)
         while page.more:
-            page = self._fetch(page.cursor, _RESTORES, 100, 0)
+            page = self._fetch(page.cursor, FeedFilter(types=(LogRestored.word(),)), 100, 0)
             yield from (
                 one.data.position for one in page.events if isinstance(one.data, LogRestored)
             )

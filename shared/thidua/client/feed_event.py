@@ -15,8 +15,8 @@ from pydantic import (
     model_validator,
 )
 
-from thidua.contracts import CONTRACTS, EventData, upcast
-from thidua.contracts.versions import all_wire_names
+lazy from thidua.contracts import CONTRACTS, EventData, upcast
+lazy from thidua.contracts.versions import all_wire_names
 
 
 class FeedEvent[DataT](BaseModel):

@@ -25,9 +25,9 @@ from thidua.errors import MalformedError, RejectError
 from thidua.given_files import read_file
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
-from thidua.refusals.fact_words import expectation
 from thidua.signing import SigningKey
 from thidua.text_files import as_utf8
+lazy from thidua.refusals.fact_words import expectation
 
 NAMES: Final = (
     "origin",

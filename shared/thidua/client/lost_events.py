@@ -5,10 +5,10 @@ from typing import Final
 lazy from collections.abc import Collection, Sequence
 
 from thidua.clock import local_day, parse_rfc3339
-from thidua.contracts import event_of
 from thidua.errors import RejectError
 from thidua.language import both, concat
 lazy from thidua.client.outbox_state import Item
+lazy from thidua.contracts import event_of
 
 LOST_IN_RESTORE: Final = "LOST_IN_RESTORE"
 _SETTLES: Final = both(

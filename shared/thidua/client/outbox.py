@@ -43,7 +43,6 @@ from thidua.client.sandbox_events import (
 )
 from thidua.clock import format_instant, parse_rfc3339
 from thidua.contracts import service_of
-from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, SignatureError
 from thidua.journal import JournalUnwritableError, held
 from thidua.language import both
@@ -52,6 +51,7 @@ from thidua.ownership import create_for_folder_owner
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import parse_jws
+from thidua.signing.chain_head import ChainHead
 from thidua.tlog.notes import Checkpoint, read_checkpoint
 
 __all__ = [

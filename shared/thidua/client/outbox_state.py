@@ -8,9 +8,9 @@ from typing import Any, Final, NamedTuple
 from thidua.client.neutral_names import repeats
 from thidua.clock import parse_rfc3339
 from thidua.contracts import service_of
-from thidua.deciding.log_index import ChainHead
 from thidua.errors import StopError
 from thidua.language import both
+from thidua.signing.chain_head import ChainHead
 
 
 class State(StrEnum):

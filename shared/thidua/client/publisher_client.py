@@ -33,12 +33,12 @@ from thidua.client.outgoing import EventId, Outgoing
 from thidua.client.sandbox_events import is_sandbox
 from thidua.contracts import SERVICES, EventData
 from thidua.contracts.envelope import Seen
-from thidua.deciding.log_index import ChainHead
 from thidua.errors import RejectError, RetryError, StopError, ThiduaError
 from thidua.journal import LockedError
 from thidua.language import both, concat, message_of
 from thidua.refusals import Code, problem
 from thidua.signing.base64url import encode_base64url
+from thidua.signing.chain_head import ChainHead
 lazy from thidua.tlog.notes import Checkpoint
 
 BATCH: Final = 50

@@ -15,12 +15,12 @@ from thidua.client.lost_events import LOST_IN_RESTORE, loss_reason
 from thidua.client.outbox_state import Item, State
 from thidua.client.results import earlier_refusal_reason, undone_reason
 from thidua.clock import format_instant
-from thidua.contracts import CONTRACTS, upcast
 from thidua.errors import RejectError, RetryError
 from thidua.language import both, concat
 from thidua.refusals import Code
 lazy from thidua.client.outgoing import Outgoing
 lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.contracts import CONTRACTS, upcast
 
 MAX_EVENTS: Final = 1000
 """The number of events in one file, and in one rehearsal."""

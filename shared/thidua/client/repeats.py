@@ -8,24 +8,19 @@ from typing import Any, Final
 lazy import sqlite3
 
 from thidua.clock import parse_rfc3339
-from thidua.contracts import EventData, event_of
-from thidua.contracts.remedies import REMEDIES, Remedy
-from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, ScoringClosed
-from thidua.contracts.versions import all_wire_names
-from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding.late_deliveries import REPLACEABLE
 from thidua.refusals import Code
 lazy from thidua.client.outgoing import Outgoing
+lazy from thidua.contracts import EventData, event_of
+lazy from thidua.contracts.declared import BY_WORD
+lazy from thidua.contracts.remedies import REMEDIES, Remedy
+lazy from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, ScoringClosed
+lazy from thidua.contracts.versions import all_wire_names
+lazy from thidua.contracts.withdrawal import Withdrawal
+lazy from thidua.deciding.late_deliveries import REPLACEABLE
 
 RETURN_REASON: Final = "Gửi lại một bản đã gửi trước đó"
 """The public reason of the correction with which an outbox returns to an earlier report."""
 
-# A score sheet is missing, because its correction would change points after the cross-check.
-_DATED: Final = (ReportSubmittedV3, PeriodReportedV2)
-_BY_WORD: Final = {kind.word(): kind for kind in REMEDIES}
-_WITHDRAWAL_TYPES: Final = all_wire_names(
-    *(kind for kind in REMEDIES if issubclass(kind, Withdrawal))
-)
 # Signing an overtaken event anew would replace the newer value, which only a deliberate call may do.
 _COUNTS: Final = f"""
 state != 'dropped' AND (state != 'refused' OR json_extract(answer, '$.code') = '{Code.NEWER_IN_FORCE}')
@@ -38,7 +33,7 @@ def latest_about_item(
     """Return the number of the latest event *before* another that states, changes or withdraws the same item as *event*."""
     kind, values = event_of(event.type), event.data
     if kind is not None and issubclass(kind, Withdrawal):
-        kind, values = _BY_WORD.get(values.get("event", "")), values.get("item", {})
+        kind, values = BY_WORD.get(values.get("event", "")), values.get("item", {})
     remedy = kind and REMEDIES.get(kind)
     if kind is None or not isinstance(remedy, Remedy):
         return None
@@ -54,7 +49,7 @@ def latest_about_item(
     for related in _related_types(kind):
         for name in all_wire_names(related):
             numbers += _latest(connection, event.subject, name, stated, before)
-        for name in _WITHDRAWAL_TYPES:
+        for name in _withdrawal_types():
             numbers += _latest(
                 connection, event.subject, name, withdrawn | {"$.event": related.word()}, before
             )
@@ -71,8 +66,7 @@ def event_to_send(
     versions on each run. It is sent, but must do no harm if it is the job's. So it takes the latest version's time,
     by which the judge protects what somebody else has sent since, and a report becomes a correction, which keeps its date.
     """
-    kind = event_of(event.type)
-    if not event.is_known_by_content or kind not in REPLACEABLE:
+    if not event.is_known_by_content or (kind := event_of(event.type)) not in REPLACEABLE:
         return event, now
     query = f"SELECT 1 FROM events WHERE subject = ? AND type = ? AND data = ? AND {_COUNTS}"  # noqa: S608 - a constant
     if connection.execute(query, (event.subject, event.type, text)).fetchone() is None:
@@ -83,9 +77,16 @@ def event_to_send(
     if event_of(latest_type) is not kind or latest_text == text:
         # After a withdrawal, or with other attributes, the call says something new.
         return event, now
-    if kind in _DATED and event.correction is None and not event.paper:
+    # A score sheet is missing, because its correction would change points after the cross-check.
+    is_dated = kind in {ReportSubmittedV3, PeriodReportedV2}
+    if is_dated and event.correction is None and not event.paper:
         event = event._replace(correction=RETURN_REASON)
     return event, parse_rfc3339(time)
+
+
+@cache
+def _withdrawal_types() -> frozenset[str]:
+    return all_wire_names(*(kind for kind in REMEDIES if issubclass(kind, Withdrawal)))
 
 
 @cache

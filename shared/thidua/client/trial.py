@@ -14,7 +14,6 @@ from thidua.client.rehearsal import (
     undone_trial,
 )
 from thidua.client.results import earlier_refusal_reason
-from thidua.contracts import CONTRACTS
 from thidua.language import both
 from thidua.refusals import Code
 from thidua.signing import payload_of, sign
@@ -22,6 +21,7 @@ from thidua.signing.trial import TRIAL_TYP
 lazy from thidua.client.outbox_state import Item
 lazy from thidua.client.outgoing import Outgoing
 lazy from thidua.client.publisher_client import PublisherClient
+lazy from thidua.contracts import CONTRACTS
 
 _ATTEMPTS: Final = 3
 _RULES: Final = both(

@@ -2,19 +2,35 @@
 
 import json
 from contextlib import suppress
-from difflib import get_close_matches
 from typing import Any, Final
+lazy from difflib import get_close_matches
 
-from thidua.contracts import CONTRACTS
-from thidua.contracts.registry import parse_oldest
+from thidua import events
+from thidua.contracts.base import EventData
+from thidua.contracts.contract import Contract, build_contract, event_type_versions, parse_oldest
+lazy from thidua.contracts import CONTRACTS
+lazy from thidua.contracts.declared import BY_WORD
 
-# The versions of a type are listed oldest first, so the newest one stays.
-_NEWEST: Final = {
-    name: contract.data
-    for wire_type, contract in CONTRACTS.items()
-    for name in (contract.data.word(), wire_type.rpartition(".")[0])
-}
 _LONGEST_NAME: Final = 80
+
+
+def _newest_named(name: str) -> type[EventData] | None:
+    """Return the newest version of the type that *name* gives without a version, loading only its topic."""
+    exported = name.rpartition(".")[2].title().replace("-", "")
+    kind = getattr(events, exported) if exported in events.__all__ else None
+    if kind is None or not issubclass(kind, EventData):
+        return None
+    return kind if name in {kind.word(), kind.TYPE.rpartition(".")[0]} else None
+
+
+def find_contract(wire_type: str) -> Contract | None:
+    """Return the contract of a wire name, or ``None`` if it is unknown. A known one loads only its topic."""
+    newest = _newest_named(wire_type.rpartition(".")[0])
+    for version in event_type_versions(newest) if newest else ():
+        if wire_type == version.TYPE:
+            return build_contract(version)
+    # A new type has no name in ``thidua.events`` until that file is generated again.
+    return CONTRACTS.get(wire_type)
 
 
 def full_type(name: str, data: Any) -> str:
@@ -24,7 +40,7 @@ def full_type(name: str, data: Any) -> str:
     It is the oldest version that can hold *data*, which the most logs accept. For invalid data it is the
     newest, whose schema then gives the errors.
     """
-    if (newest := _NEWEST.get(name)) is None:
+    if (newest := _newest_named(name)) is None:
         return name
     with suppress(ValueError, TypeError):
         return parse_oldest(newest, json.dumps({"data": data}).encode()).TYPE
@@ -35,9 +51,8 @@ def closest_type(name: str) -> str | None:
     """Return the wire name that *name* most resembles, or ``None`` if it resembles none."""
     parts = name[:_LONGEST_NAME].lower().split(".")
     word = max(parts, key=lambda part: (part != "thidua", "-" in part, len(part)))
-    words = [known for known in _NEWEST if "." not in known]
-    if not (closest := get_close_matches(word, words, 1)):
+    if not (closest := get_close_matches(word, BY_WORD, 1)):
         return None
-    newest = _NEWEST[closest[0]].TYPE
+    newest = BY_WORD[closest[0]].TYPE
     same_version = f"{newest.rpartition('.')[0]}.{parts[-1]}"
     return same_version if same_version in CONTRACTS else newest

@@ -14,16 +14,16 @@ from typing import Any, Final
 from pydantic import TypeAdapter, ValidationError
 
 from thidua.client.pattern_messages import describe_pattern
-from thidua.client.type_names import closest_type
-from thidua.contracts import CONTRACTS, Scope, service_of, wire_names
+from thidua.client.type_names import closest_type, find_contract
+from thidua.contracts import Scope, service_of, wire_names
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Reason
 from thidua.contracts.envelope import EventHash, SourceDocument, subject_fits
-from thidua.contracts.units import HonourRulesSetV2, HonoursDecidedV2
 from thidua.errors import RejectError
 from thidua.language import Message, both, concat, join
 from thidua.refusals import Code
 from thidua.text import first_not_nfc
+lazy from thidua.contracts.units import HonourRulesSetV2, HonoursDecidedV2
 
 _ID: Final = re.compile(r"[A-Za-z0-9._:/-]{1,64}")
 _ATTRIBUTES: Final[dict[str, TypeAdapter[Any]]] = {
@@ -35,8 +35,6 @@ _ATTRIBUTES: Final[dict[str, TypeAdapter[Any]]] = {
 }
 _EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data", *_ATTRIBUTES})
 _MAX_SHOWN_LENGTH: Final = 80
-_ABOUT_ANY_OFFICE = wire_names(HonourRulesSetV2, HonoursDecidedV2)
-"""The event types whose ``unit`` may be the authority itself."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,7 +157,7 @@ def form_faults(event: dict[str, Any]) -> list[FormFault]:
 
 def _contract_errors(event: dict[str, Any]) -> list[FormFault]:
     wire_type = event["type"]
-    contract = CONTRACTS.get(wire_type) if isinstance(wire_type, str) else None
+    contract = find_contract(wire_type) if isinstance(wire_type, str) else None
     if contract is None:
         known = isinstance(wire_type, str) and service_of(wire_type) is not None
         code = Code.TYPE_UNKNOWN if known else Code.TYPE_UNKNOWN_SERVICE
@@ -183,7 +181,8 @@ def _contract_errors(event: dict[str, Any]) -> list[FormFault]:
     elif (
         isinstance(data, dict)
         and data.get("unit") == subject
-        and contract.data.TYPE not in _ABOUT_ANY_OFFICE
+        # Only in these types may the ``unit`` be the authority itself.
+        and contract.data.TYPE not in wire_names(HonourRulesSetV2, HonoursDecidedV2)
     ):
         errors.append(
             FormFault(

@@ -24,8 +24,8 @@ from pydantic import (
 from pydantic_core import SchemaValidator
 
 from thidua.contracts.base import Code, EventData, Reason, Scope, Source
-from thidua.contracts.registry import CONTRACTS, Event, upcast
 from thidua.text import first_not_nfc, is_nfc
+lazy from thidua.contracts.registry import CONTRACTS, Event, upcast
 
 EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
 SourceDocument = Annotated[str, StringConstraints(min_length=3, max_length=300)]

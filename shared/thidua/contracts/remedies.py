@@ -11,8 +11,8 @@ from typing import Annotated, Any, Final
 from pydantic import TypeAdapter, ValidationError
 
 from thidua.contracts.base import EventData, Scope
+from thidua.contracts.contract import service_of
 from thidua.contracts.declared import ABOUT, BY_WORD
-from thidua.contracts.registry import service_of
 from thidua.contracts.remedy import Bilingual, NoRemedy, Remedy
 lazy from thidua.contracts.withdrawal import Withdrawal
 

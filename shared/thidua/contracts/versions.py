@@ -1,7 +1,8 @@
 """The selection of events by a class that a later release may have given newer versions."""
 
 from thidua.contracts.base import EventData
-from thidua.contracts.registry import event_of, wire_names
+from thidua.contracts.contract import wire_names
+from thidua.contracts.registry import event_of
 
 
 def all_wire_names(*events: type[EventData]) -> frozenset[str]:

@@ -17,7 +17,6 @@ from thidua.deciding.derived_events import OwnIdUsedError, Voice, derived_id, de
 from thidua.deciding.judge import DerivedEvent, Refused, View
 from thidua.deciding.log_control import LOG_CONTROL_EVENTS, check_log_control_event
 from thidua.deciding.log_index import (
-    ChainHead,
     ServiceState,
     datetime_from_ms,
     id_key,
@@ -36,6 +35,7 @@ from thidua.log import NewEntry, Receipt
 from thidua.log.entry import read_entry, write_recorded, write_refused, write_schema_refusal
 from thidua.refusals import CATALOGUE, Code, Stage
 from thidua.signing import ParsedJws, SigningKey, parse_jws, sign
+from thidua.signing.chain_head import ChainHead
 
 DUE_ROUNDS = 64
 """Maximum number of ``due`` calls for one subject. A judge that still returns events after that has a bug."""

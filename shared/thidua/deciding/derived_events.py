@@ -10,9 +10,10 @@ import uuid
 from typing import Final, Protocol
 
 from thidua.clock import format_ms
-from thidua.deciding.log_index import ChainHead, service_source
+from thidua.deciding.log_index import service_source
 from thidua.errors import StopError
 from thidua.language import both, concat
+from thidua.signing.chain_head import ChainHead
 lazy from thidua.contracts import EventData
 lazy from thidua.deciding.judge import DerivedEvent
 

@@ -23,13 +23,7 @@ from thidua.contracts.units import (
 )
 from thidua.deciding.derived_events import derived_id
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import (
-    ChainHead,
-    datetime_from_ms,
-    open_jws,
-    service_key_id,
-    service_source,
-)
+from thidua.deciding.log_index import datetime_from_ms, open_jws, service_key_id, service_source
 from thidua.errors import RejectError
 from thidua.language import message_of
 from thidua.log.entry import write_recorded
@@ -41,6 +35,7 @@ from thidua.signing import (
     possession_proof,
     sign,
 )
+from thidua.signing.chain_head import ChainHead
 
 BY: Final = "genesis/1"
 """The value of the ``by`` (deciding judge) field in genesis entries."""

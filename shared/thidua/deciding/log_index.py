@@ -26,23 +26,13 @@ from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.state import Folded
 from thidua.errors import LogCorruptError
 from thidua.refusals.fact_steps import Phrase
-from thidua.signing import EMPTY_HASH, ParsedJws, payload_of
+from thidua.signing import ParsedJws, payload_of
+from thidua.signing.chain_head import ChainHead
 from thidua.signing.jws import read_accepted_jws
 lazy from thidua.contracts import Event
 lazy from thidua.deciding.judge import Judge
 lazy from thidua.deciding.registry import Key
 lazy from thidua.log.entry import Entry
-
-
-class ChainHead(NamedTuple):
-    """The sequence number and hash of the last event in a key's hash chain in one service."""
-
-    seq: int = 0
-    hash: str = EMPTY_HASH
-
-    def text(self) -> str:
-        """Return the chain head as the log stores it: ``"<seq> <hash>"``, or an empty string before the first event."""
-        return f"{self.seq} {self.hash}" if self.seq else ""
 
 
 @dataclass(slots=True)

@@ -14,11 +14,11 @@ from typing import Any, Final
 
 from thidua.language import Bilingual
 from thidua.refusals.dates import in_document_form
-from thidua.refusals.fact_words import translate_fact
 from thidua.refusals.form_words import faults_in
 from thidua.words.plurals import format_sentence
 from thidua.words.terms import CLUSTER, Terms
 from thidua.words.years import CALENDAR
+lazy from thidua.refusals.fact_words import translate_fact
 
 
 class Stage(StrEnum):

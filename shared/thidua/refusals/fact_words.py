@@ -20,9 +20,9 @@ from typing import Final
 from thidua.language import Bilingual, both
 from thidua.refusals.fact_phrases import GAP, PHRASES
 from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
-from thidua.words.events import EVENT_NAMES, event_name
 from thidua.words.plurals import format_sentence
 from thidua.words.terms import CLUSTER, Terms
+lazy from thidua.words.events import EVENT_NAMES, event_name
 
 
 def translate_fact(

@@ -3,7 +3,7 @@
 from typing import Final
 
 from thidua.contracts.base import Role
-from thidua.contracts.registry import event_type_versions
+from thidua.contracts.contract import event_type_versions
 from thidua.contracts.remedies import (
     REMEDIES,
     Remedy,

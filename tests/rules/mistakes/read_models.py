@@ -16,7 +16,7 @@ from services.reporting.engine.rows import BufferedRows
 from services.reporting.projections.catalogue import ALL
 from services.reporting.queries.outcome import read_cycle_outcome
 from thidua.clock import format_instant
-from thidua.contracts.registry import service_of
+from thidua.contracts.contract import service_of
 from thidua.deciding.judge_versions import NEWEST
 lazy from tests.system.together import Together
 lazy from thidua.contracts import Event

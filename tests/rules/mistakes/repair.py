@@ -17,7 +17,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
-from thidua.contracts.registry import service_of
+from thidua.contracts.contract import service_of
 from thidua.contracts.remedies import REMEDIES, identifying_fields
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused

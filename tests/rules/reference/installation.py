@@ -28,7 +28,8 @@ from tests.support.story import local
 from tests.system.together import SERVICES, Together
 from thidua.clock import format_instant
 from thidua.contracts import units as u
-from thidua.contracts.registry import CONTRACTS, service_of
+from thidua.contracts.contract import service_of
+from thidua.contracts.registry import CONTRACTS
 from thidua.deciding import Refused
 lazy from thidua.contracts import EventData
 

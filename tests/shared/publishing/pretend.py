@@ -19,9 +19,9 @@ from thidua.client.outbox import Outbox
 from thidua.client.outbox_store import OutboxStore
 from thidua.client.publisher_client import PublisherClient
 from thidua.contracts import service_of
-from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.signing.chain_head import ChainHead
 from thidua.signing.trial import TRIAL_TYP
 
 ORIGIN = "so.example.vn/p0"

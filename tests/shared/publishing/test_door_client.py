@@ -11,8 +11,8 @@ from thidua.client.door_client import (
     DoorUnreachableError,
     NoReceiptError,
 )
-from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
+from thidua.signing.chain_head import ChainHead
 
 BUSY = {**problem(Code.BUSY), "outcome": "answered"}
 TOKENS = ["a.b.c", "d.e.f"]

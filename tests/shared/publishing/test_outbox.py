@@ -33,11 +33,11 @@ from thidua.client.outbox import (
 from thidua.client.outbox_store import STORE
 from thidua.client.publisher_client import ForkedError, PublisherClient, pauses
 from thidua.client.validation import FormFaultsError
-from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, ThiduaError
 from thidua.journal import Journal, JournalDamagedError, JournalUnwritableError, LockedError
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.signing.chain_head import ChainHead
 
 pytestmark = pytest.mark.slow
 

@@ -19,10 +19,11 @@ from thidua.deciding import DerivedEvent, Judge, Judgement, Recorded, Refused, V
 from thidua.deciding.batch import InboxItem, Signer
 from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import ChainHead, id_key
+from thidua.deciding.log_index import id_key
 from thidua.log import AppendAnswer, AppendRequest, FirstEntries, read_entry, write_recorded
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
+from thidua.signing.chain_head import ChainHead
 from thidua_server.service.loop import DecisionLoop
 
 ORIGIN = "so.example.vn/p0"

@@ -47,11 +47,12 @@ from thidua.deciding import DerivedEvent, View
 from thidua.deciding.batch import InboxItem
 from thidua.deciding.derived_events import OwnIdUsedError
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.log_index import ChainHead, ServiceState
+from thidua.deciding.log_index import ServiceState
 from thidua.errors import GateClosedError, LogCorruptError, LogShrunkError
 from thidua.log import read_entry, write_recorded
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
+from thidua.signing.chain_head import ChainHead
 
 
 async def test_a_derived_event_directly_follows_its_cause_and_names_it() -> None:

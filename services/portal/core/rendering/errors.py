@@ -5,20 +5,20 @@ from difflib import get_close_matches
 from typing import Any, Final
 
 import structlog
-from fastapi import FastAPI, Request
-from fastapi.exceptions import RequestValidationError
-from fastapi.responses import JSONResponse, Response
 from sqlalchemy.exc import SQLAlchemyError
-from starlette.exceptions import HTTPException
+lazy from fastapi import FastAPI, Request
+lazy from fastapi.exceptions import RequestValidationError
+lazy from fastapi.responses import JSONResponse, Response
+lazy from starlette.exceptions import HTTPException
 lazy from starlette.types import ASGIApp, Receive, Scope, Send
 
 from services.archive.pending_takedowns import TakedownsPendingError
-from services.portal.core.history_cache import InvalidAsOfError, StillRebuildingError
 from services.reporting.engine.snapshot import NoReadModelsError
 from thidua.errors import RejectError, RetryError, ThiduaError
 from thidua.refusals import Code, problem
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua_server.service.store_faults import StoreRefusedError
+lazy from services.portal.core.history_cache import InvalidAsOfError, StillRebuildingError
 
 log = structlog.get_logger(__name__)
 

@@ -4,16 +4,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
-from services.pledges import queries as pledges
 from services.portal.core.field_names import dumped_field
-from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table, format_value
-from services.portal.core.workspace.editor import OFFICER, YearEditor
-from services.portal.core.workspace.facts import Fact
 from thidua.contracts import pledges as p
 from thidua.contracts.pass_fail import PASS_FAIL, means_pass
 from thidua.deciding.offers import free_name
 from thidua.deciding.rule_versions import PASS_FAIL_TARGETS_SINCE
 from thidua.words.plurals import format_count
+lazy from services.pledges import queries as pledges
+lazy from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table, format_value
+lazy from services.portal.core.workspace.editor import OFFICER, YearEditor
+lazy from services.portal.core.workspace.facts import Fact
 lazy from services.portal.core.workspace.recorded import RecordedItem
 lazy from thidua.contracts import EventData
 

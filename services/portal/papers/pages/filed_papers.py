@@ -10,8 +10,6 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.features.awards.proposal_documents import build_award_proposal_letter
-from services.portal.features.conference.minutes import conference_minutes
 from services.portal.papers.layout.document_data import DocumentData
 from services.portal.papers.layout.history import data_at_positions, source_positions
 from services.portal.papers.layout.statements import Statements, read_statements
@@ -19,11 +17,12 @@ from services.portal.papers.layout.subjects import YEAR
 from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult, TextChange
 from services.reporting.projections.typing_errors import list_typing_errors
 from services.reporting.queries.filed_papers import list_filed_papers
+lazy from services.portal.features.awards.proposal_documents import build_award_proposal_letter
+lazy from services.portal.features.conference.minutes import conference_minutes
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 lazy from services.reporting.engine.projected_entry import ProjectedEntry
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
-_BUILDERS: Final = {"minutes": conference_minutes, "cluster-report": build_award_proposal_letter}
 _MAX_STOPS: Final = 16
 """The number of versions that one replay builds in search of a change. A replay costs about as much as they do."""
 
@@ -120,7 +119,8 @@ class _OwnYearKind(Formatter):
 def _statements(data: DocumentData, paper: FiledPaper) -> Statements:
     formatter = _OwnYearKind("vi", data.read, data.cycle)
     data = replace(data, about=paper.name or YEAR, formatter=formatter)
-    return read_statements(data, _BUILDERS[paper.kind](data))
+    builders = {"minutes": conference_minutes, "cluster-report": build_award_proposal_letter}
+    return read_statements(data, builders[paper.kind](data))
 
 
 def _changes(filed: Statements, data: DocumentData, paper: FiledPaper) -> tuple[TextChange, ...]:

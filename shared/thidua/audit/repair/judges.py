@@ -12,9 +12,10 @@ from thidua.deciding import DerivedEvent, Refused
 from thidua.deciding.batch import DUE_ROUNDS
 from thidua.deciding.derived_events import Voice, derived_payload
 from thidua.deciding.duties import last_day
-from thidua.deciding.log_index import ChainHead, service_key_id
+from thidua.deciding.log_index import service_key_id
 from thidua.deciding.state import Folded, touched
 from thidua.refusals import Code
+from thidua.signing.chain_head import ChainHead
 lazy from thidua.deciding.registry import Key
 
 NO_HASH: Final = "A" * 43

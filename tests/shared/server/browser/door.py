@@ -17,9 +17,9 @@ from cryptography.hazmat.primitives.serialization import (
 
 from tests.support.waiting import PATIENCE, wait_until
 from thidua.contracts.envelope import read_envelope
-from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
 from thidua.signing import SigningKey, parse_jws
+from thidua.signing.chain_head import ChainHead
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 PROBLEM: Final = "application/problem+json"
