@@ -31,7 +31,7 @@ def try_events(client: PublisherClient, events: list[Outgoing], *, as_json: bool
         rehearsal = rehearse_events(client, events, PATIENCE_SECONDS)
     trials = rehearsal.trials
     lines = [line for pair in zip(events, trials, strict=True) for line in trial_lines(*pair)]
-    lines += [line for derived in rehearsal.derived for line in _derived_lines(derived)]
+    lines += [line for derived in rehearsal.derived for line in derived_lines(derived)]
     show({"dry_run": True, **rehearsal_document(events, rehearsal)}, lines, as_json=as_json)
     note_remarks(rehearsal)
     for text in dict.fromkeys(text for trial in trials for text in trial.not_checked):
@@ -80,7 +80,7 @@ def note_remarks(rehearsal: Rehearsal) -> None:
             note(concat(label, ": ", text))
 
 
-def _derived_lines(derived: Derived) -> Iterator[str]:
+def derived_lines(derived: Derived) -> Iterator[str]:
     yield join("\t", [both("sẽ phát sinh", "would follow"), derived.type, derived.subject])
     if isinstance(derived.data, RankingConsolidatedV3):
         for row in derived.data.rows:

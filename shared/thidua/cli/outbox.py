@@ -1,6 +1,7 @@
 """``thidua outbox list|flush|drop|receipts``: commands that manage the local queue of outgoing events."""
 
 from contextlib import closing
+from functools import partial
 from typing import Annotated, Final
 
 import typer
@@ -30,6 +31,7 @@ from thidua.client.holds import is_signer_fault
 from thidua.client.outbox import Outbox
 from thidua.client.results import time_waited
 from thidua.language import both, concat
+lazy from thidua.cli.resending import review_resending
 
 app = typer.Typer(
     help=both(
@@ -191,7 +193,11 @@ def flush_outbox(
     described = _describe_outbox(client.outbox, as_json=as_json)
     with closing(client.door):
         flushed = client.flush(
-            patience=patience, adopt=adopt, resend=resend or (), give_up=give_up or ()
+            patience=patience,
+            adopt=adopt,
+            resend=resend or (),
+            give_up=give_up or (),
+            review=partial(review_resending, client),
         )
     items = sorted(
         {item.n: item for item in (*flushed.settled, *flushed.unsent, *flushed.lost)}.values(),

@@ -11,9 +11,9 @@ lazy from thidua.client.outbox_state import Item
 lazy from thidua.contracts import event_of
 
 LOST_IN_RESTORE: Final = "LOST_IN_RESTORE"
-_SETTLES: Final = both(
-    "Sự kiện này chốt số liệu mà sổ đang có: chỉ gửi lại khi mọi cơ quan đã xử lý xong phần bị mất của mình.",
-    "It settles the figures that the log has now: resend it only once every office has dealt with its own lost events.",
+SETTLES: Final = both(
+    "HÃY CHỜ: sự kiện này chốt số liệu mà sổ đang có. Hãy hỏi người vận hành cơ quan nào chưa trả lời, và chỉ gửi lại khi cơ quan đó đã gửi lại phần của mình.",
+    "WAIT: this event settles the figures that the log has now. Ask the operator which offices have not answered, and resend it only after they have resent theirs.",
 )
 
 
@@ -56,5 +56,10 @@ def loss_reason(item: Item) -> str:
         f"To send it again, as arriving today, run: thidua outbox flush --resend {name}. "
         f"If the day matters, ask the authority to record the act on your behalf with that day (stated: {day}), and then use --give-up {name}.",
     )
+    return concat(SETTLES, " ", reason) if settles_figures(item) else reason
+
+
+def settles_figures(item: Item) -> bool:
+    """Return whether an event is a closing or an approval."""
     kind = event_of(item.type)
-    return concat(reason, " ", _SETTLES) if kind is not None and kind.SETTLES else reason
+    return kind is not None and kind.SETTLES

@@ -351,11 +351,13 @@ class PublisherClient:
         adopt: bool = False,
         resend: Collection[str] = (),
         give_up: Collection[str] = (),
+        review: Callable[[list[Item]], None] | None = None,
     ) -> Flushed:
         """
         Send all unsent events; the argument *patience* is the number of seconds for which to retry transient failures.
 
         Events that the log has lost in a restore are only reported, unless *resend* or *give_up* has their IDs.
+        *review* gets the events to resend first, and raises to keep them lost.
 
         Raises ``LockedError`` if another process is still sending after *patience* seconds. Raises
         ``ForkedError`` if another system has used the same signing key, unless *adopt* is true; every
@@ -366,7 +368,7 @@ class PublisherClient:
         numbers: list[int] = []
         if resend or give_up:
             with self._sending(deadline):
-                self._decide_lost_events(resend, give_up, adopt=adopt)
+                self._decide_lost_events(resend, give_up, review, adopt=adopt)
         while True:
             with self._sending(deadline):
                 # Sending compares the chains that it continues.
@@ -401,7 +403,12 @@ class PublisherClient:
         return None
 
     def _decide_lost_events(
-        self, resend: Collection[str], give_up: Collection[str], *, adopt: bool
+        self,
+        resend: Collection[str],
+        give_up: Collection[str],
+        review: Callable[[list[Item]], None] | None,
+        *,
+        adopt: bool,
     ) -> None:
         """Queue or drop the lost events with these IDs. A mistyped ID changes nothing."""
         for error in self._find_lost_events((), adopt=adopt).values():
@@ -410,6 +417,8 @@ class PublisherClient:
         lost = self.outbox.lost
         dropped = select_lost(lost, give_up)
         resent = select_lost(lost, resend)
+        if resent and review is not None:
+            review(resent)
         for item in dropped:
             self.outbox.drop(item.n)
         for item in resent:

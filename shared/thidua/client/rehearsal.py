@@ -112,7 +112,20 @@ def rehearse_events(
         _trial_of(client, event, item, next(decisions)) if trial is None else trial
         for event, item, trial in zip(events, items, settled, strict=True)
     ]
+    return _rehearsal_of(trials, result)
 
+
+def rehearse_lost(client: PublisherClient, items: Sequence[Item], patience: float) -> Rehearsal:
+    """Ask what resending the lost *items* would give."""
+    result = _ask_site(client, items, patience)
+    trials = [
+        _refusal_in(one) if one["outcome"] == "refused" else Trial("would-be-recorded", ())
+        for one in result["decisions"]
+    ]
+    return _rehearsal_of(trials, result)
+
+
+def _rehearsal_of(trials: Sequence[Trial], result: Mapping[str, Any]) -> Rehearsal:
     def remarks(kind: str) -> tuple[str, ...]:
         wanted = (one for one in result["remarks"] if one["kind"] == kind)
         return tuple(both(one["text_vi"], one["text_en"]) for one in wanted)
@@ -124,6 +137,11 @@ def rehearse_events(
         questions=remarks("question"),
         information=remarks("information"),
     )
+
+
+def _refusal_in(decision: Mapping[str, Any]) -> Trial:
+    refusal = decision["problem"]
+    return Trial("would-be-refused", (), refusal["code"], problem_reason(refusal))
 
 
 def find_undoing(client: PublisherClient, item: Item) -> int | None:
@@ -159,8 +177,7 @@ def _trial_of(
     client: PublisherClient, event: Outgoing, item: Item, decision: Mapping[str, Any]
 ) -> Trial:
     if decision["outcome"] == "refused":
-        refusal = decision["problem"]
-        return Trial("would-be-refused", (), refusal["code"], problem_reason(refusal))
+        return _refusal_in(decision)
     if decision["outcome"] == "recorded":
         return Trial("would-be-recorded", tuple(unchecked_by_any_trial(client)))
     if event.is_known_by_content and decision["undone_by"]:

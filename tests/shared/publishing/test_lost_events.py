@@ -1,11 +1,13 @@
 """After a restore, an outbox names its lost events, and sends one again only when a person asks."""
 
+import io
 import sqlite3
 from contextlib import closing
 
 import pytest
 
 import thidua
+from tests.shared.publishing import serving
 from tests.shared.publishing.pretend import NOW, PretendDoor, client, payload_of, queue
 from thidua.client.door_client import DoorClient, Reply, refusal_error
 from thidua.client.lost_events import NotLostError, loss_reason
@@ -205,8 +207,29 @@ def test_a_flush_with_a_revoked_key_says_what_to_do(desk, monkeypatch):
     assert "new invitation" in told.err
 
 
-def test_the_message_for_a_lost_closing_says_to_wait_for_the_other_offices(desk):
+def test_a_lost_closing_is_resent_only_after_a_question(desk, monkeypatch):
     closing = desk.event(type="thidua.units.scoring-closed.v1", data={})
     assert desk.run("event", "send", closing).code == 0
     desk.door.forget(0)
-    assert "only once every office" in desk.run("outbox", "flush").err
+    assert "which offices have not answered" in desk.run("outbox", "flush").err
+
+    for typed, code, recorded in (("\n", 3, []), ("y\n", 0, ["e-1"])):
+        monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+        assert desk.run("outbox", "flush", "--resend", "e-1").code == code
+        assert desk.door.recorded("units") == recorded
+
+
+def test_an_event_that_would_be_refused_is_not_resent_and_stays_lost(desk, monkeypatch):
+    assert desk.run("event", "send", desk.event()).code == 0
+    desk.door.forget(0)
+    refusal = problem(Code.BALLOT_NOT_OPEN, {"ballot": "phieu-1"})
+    refused = {"outcome": "refused", "problem": refusal, "derived": []}
+    answer = {"decisions": [refused], "remarks": []}
+
+    with monkeypatch.context() as site:
+        site.setattr(serving, "_without_objection", lambda _: answer)
+        told = desk.run("outbox", "flush", "--resend", "e-1")
+
+    assert (told.code, "BALLOT_NOT_OPEN" in told.err) == (3, True)
+    assert desk.run("outbox", "flush", "--resend", "e-1").code == 0
+    assert desk.door.recorded("units") == ["e-1"]

@@ -72,14 +72,21 @@ class Answers:
 
     def find_silent(self, subject: str | None = None) -> dict[str, list[str]]:
         """Return the unheard keys of each office by its code. With a year's *subject*, only those of its cluster and authority."""
+        unheard = self._find_unheard(subject)
+        return {code: kids for code, kids in unheard.items() if code not in self._answered}
+
+    def find_vouched(self, subject: str | None = None) -> list[str]:
+        """Return the offices that count as having answered only on the operator's word."""
+        return [code for code in self._find_unheard(subject) if code in self._answered]
+
+    def _find_unheard(self, subject: str | None) -> dict[str, list[str]]:
         concerned = None if subject is None else self._offices_of(subject)
-        silent = {}
+        unheard = {}
         for code, keys in sorted(self._signing_keys().items()):
-            if code in self._answered or not (concerned is None or code in concerned):
-                continue
-            if unheard := sorted(key.kid for key in keys if not self._is_heard(key.kid)):
-                silent[code] = unheard
-        return silent
+            kids = sorted(key.kid for key in keys if not self._is_heard(key.kid))
+            if kids and (concerned is None or code in concerned):
+                unheard[code] = kids
+        return unheard
 
     def _offices_of(self, subject: str) -> set[str]:
         authority, cluster, year = subject.split("/")

@@ -90,11 +90,16 @@ def describe_ending(ending: Ending) -> Iterator[str]:
             "VIỆC KHÔI PHỤC CHƯA ĐƯỢC GHI NHẬN, vì không dùng khóa gốc. Cơ quan chủ trì phải ghi nhận trên Bàn làm việc, trước khi người giữ khóa giải mã bất kỳ cuộc bỏ phiếu kín nào.",
             "THE RESTORE IS NOT RECORDED, because the root key is not used. The authority must record it at its desk, before any trustee decrypts a secret ballot.",
         )
+    if result.gaps and (vouched := ", ".join(ending.answers.find_vouched())):
+        yield "  ! " + both(
+            f"Có {result.gaps} mục bị mất không có biên nhận. Đó có thể là tệp tải lên, HOẶC LÀ SỰ KIỆN CỦA {vouched}; nếu không chắc, hãy bỏ --answered.",
+            f"Lost entries without a receipt: {result.gaps}. They may be uploads, OR EVENTS OF {vouched}; if in doubt, leave out --answered.",
+        )
     silent = ending.answers.find_silent()
     yield from _section(
         both(
-            "CHƯA TRẢ LỜI (cơ quan nào xác nhận không mất gì thì thêm --answered MÃ)",
-            "NOT ANSWERED (add --answered CODE for an office that confirms it has lost nothing)",
+            "CHƯA TRẢ LỜI (hãy chờ, hoặc làm tiếp dù thiếu họ; chỉ thêm --answered MÃ khi chính cơ quan đó xác nhận không gửi gì từ lần sao lưu)",
+            "NOT ANSWERED (wait, or go on without them; add --answered CODE only if that office itself confirms that it sent nothing since the backup)",
         ),
         (
             f"{code} ({office_name(names, code)}): {', '.join(kids)}"
@@ -144,7 +149,8 @@ def is_in_doubt(ending: Ending, subject: str) -> bool:
     cluster = subject.rpartition("/")[0]
     lacking = {one.envelope.subject for one, _ in ending.result.left_out if one.was_recorded}
     is_lacking = any("/" not in one or one.rpartition("/")[0] == cluster for one in lacking)
-    return is_lacking or bool(ending.answers.find_silent(subject))
+    may_fill_gaps = ending.result.gaps and ending.answers.find_vouched(subject)
+    return bool(is_lacking or may_fill_gaps or ending.answers.find_silent(subject))
 
 
 def _section(heading: str, lines: Iterable[str]) -> Iterator[str]:

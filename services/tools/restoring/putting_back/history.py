@@ -51,6 +51,11 @@ class PutBack:
     left_out: list[LeftOut] = field(default_factory=list)
     positions: dict[int, int] = field(default_factory=dict)
 
+    @property
+    def gaps(self) -> int:
+        """How many lost positions before the last event that went back have no entry now."""
+        return max((first - now for first, now in self.positions.items()), default=0)
+
     def locate(self, first_position: int) -> int | None:
         """Return where the log now has the entry that was at *first_position*, if it has it."""
         if first_position <= self.kept:

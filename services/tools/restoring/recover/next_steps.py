@@ -44,6 +44,8 @@ class Outcome(BaseModel):
     has_ended: bool = False
     """Whether the entries that go back have been written."""
     undone_removals: list[str] = []
+    silent: list[str] = []
+    """The offices that handed in no receipts."""
 
     @classmethod
     def read(cls, path: Path) -> Self | None:
@@ -94,8 +96,8 @@ def describe_waiting(site: Installation, outcome: Outcome) -> Iterator[str]:
     ]
     if not site.is_started:
         show = both(
-            "Bật thông báo ở địa chỉ cũ, nếu chưa bật",
-            "Show the notice at the old address, unless it runs",
+            "Bật thông báo ở địa chỉ cũ (thêm --host, --port như trước), nếu chưa bật",
+            "Show the notice at the old address (add your usual --host and --port), unless it runs",
         )
         steps.insert(0, concat(show, f": {site.start}"))
     for number, step in enumerate(steps, 1):
@@ -173,6 +175,12 @@ def _first_steps(site: Installation, outcome: Outcome, surroundings: Surrounding
             "This backup predates a replacement of the keys: repeat the steps of that replacement.",
         )
     yield _describe_lost_keys(outcome)
+    if outcome.silent:
+        offices = list_keys(outcome.silent)
+        yield both(
+            f"Báo ngay cho các Cụm trưởng: chưa có trả lời của {offices}. Thứ tự gửi lại: trước hết là các cơ quan này; sau đó Cụm trưởng gửi lại việc kết thúc, phê duyệt, mở biểu quyết; cuối cùng mới đến các phiếu.",
+            f"Tell the chairs now that these offices have not answered: {offices}. They resend first; then each chair resends its closings, approvals and ballots; the votes come last.",
+        )
     yield both(
         "Đề nghị mọi cơ quan mở Bàn làm việc và chạy thidua outbox flush. Ở đó nêu những việc còn mất, để từng cơ quan gửi lại hoặc bỏ.",
         "Ask every office to open its desk and to run thidua outbox flush. Those name what is still lost, which the office resends or gives up.",

@@ -77,7 +77,11 @@ def end_recovery(
     names = office_names(log.rejudging.authentic)
     undone = [localised(describe_removal(names, event)) for event in ending.removals.undone]
     outcome = outcome.model_copy(
-        update={"announced": ending.is_recorded, "undone_removals": undone}
+        update={
+            "announced": ending.is_recorded,
+            "undone_removals": undone,
+            "silent": list(ending.answers.find_silent()),
+        }
     )
     save(outcome)
     write_ending(ending, snapshot, redis_url, now_ms)

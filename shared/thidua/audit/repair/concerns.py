@@ -85,6 +85,7 @@ class Concerns:
     ) -> None:
         """Note the repetitions and extensions among the *entries* that were not lost. Call this first."""
         contents = {content_of(one.payload) for one in lost if one.event}
+        first_arrivals = {(content_of(one.payload), one.rx_ms) for one in lost if one.event}
         standing = set(returned.values())
         for logged in entries:
             is_repetition = logged in standing or logged.content in contents
@@ -92,6 +93,8 @@ class Concerns:
             event = self._tail.event_at(logged.position) if is_wanted else None
             if event is None or event.subject in self._new_years:
                 continue
+            if (logged.content, to_ms(event.rx)) in first_arrivals:
+                continue  # It was put back with its first time.
             if is_repetition:
                 self._add("entered-again", event, logged, event.day)
             elif isinstance(data := event.data, DeadlineExtended):

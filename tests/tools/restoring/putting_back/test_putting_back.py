@@ -145,6 +145,22 @@ def test_a_closing_stays_out_after_an_event_of_its_year_that_stays_out(year):
     ]
 
 
+def test_a_ranking_is_marked_if_a_gap_could_be_of_an_office_that_the_operator_vouches_for(year):
+    [(_, closing)] = events_in(year.raw, "scoring-closed")
+    operator = Operator(year, closing.position - 1)
+    kept = len(operator.raw)
+    time = from_ms(closing.rx_ms)
+    data = {"unit": "SLA", "kind": "half-year", "summary": "Bản mới"}
+    sign = operator.publisher("SLA").sign
+    operator.record(sign("thidua.units.report-submitted.v1", CYCLE, data), time)
+    operator.record(closing.jws.decode(), time)
+
+    plan = plan_of(recover_from(operator, kept, ["SLA"], answered=["SLA"]))
+
+    assert "OR EVENTS OF SLA" in plan
+    assert "MAY DIFFER" in next(line for line in plan.splitlines() if "ranking, version" in line)
+
+
 def test_a_stop_among_the_restored_entries_is_refused(year):
     with pytest.raises(StopTooEarlyError):
         recover(year, year.raw, [], LATER, stop_at=len(year.raw))
