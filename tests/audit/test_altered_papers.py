@@ -17,10 +17,10 @@ from thidua.audit.paper_files import read_papers
 from thidua.audit.paper_review import PaperCheck, check_texts
 from thidua.audit.verified_archive import hold
 
-pytestmark = [pytest.mark.slow, pytest.mark.search, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.search, pytest.mark.timeout(900)]
 
 CHANGES = {r"\d+": r"9\g<0>", r"(?i)bệnh viện|trung tâm|sở y tế": "Trạm xá"}
-RESULTS = ("Bệnh viện Đa khoa tỉnh đứng đầu", "được tặng Cờ thi đua", "kèm 50.000.000 đồng")
+RESULTS = ("Bệnh viện An", "Trạm xá đứng đầu", "được tặng Cờ thi đua", "kèm 50.000.000 đồng")
 
 
 @pytest.fixture(scope="module")

@@ -15,6 +15,7 @@ _TERMS: Final = (
     "khen", "cờ thi đua", "danh hiệu", "huân chương", "huy chương", "kỷ niệm chương", "chiến sĩ", "chiến sỹ",
     "lao động tiên tiến", "lao động xuất sắc", "tiền thưởng", "mức thưởng", "lương cơ sở", "kinh phí",
     "triệu", "nghìn", "VND", "xếp hạng", "xếp loại", "trúng cử", "quyết nghị",
+    "xếp thứ", "đứng thứ", "đứng đầu", "dẫn đầu", "hạng nhất",
 )  # fmt: skip
 _EXACT_TERMS: Final = re.compile(
     r"\b(?:bầu|cờ|tặng|thưởng|tiền|ngàn|t[ỷỉ](?! lệ))\b|₫|\$", re.IGNORECASE
