@@ -60,7 +60,8 @@ class PaperFinder:
         """Return the document that equals *content*, or else the one that differs least from it, if any resembles it."""
         text = " ".join(line.text for line in content.lines)
         cycles = all_cycles(self._read)
-        named = [cycle for cycle in cycles if str(cycle.year) in text]
+        # A school year's paper may name only the calendar year in which it ends.
+        named = [one for one in cycles if str(one.year) in text or str(one.year + 1) in text]
         # The year itself may be what was changed.
         return self._find_among(content, named) or self._find_among(content, cycles)
 

@@ -325,4 +325,9 @@ def _key_with_check_code(
         f"{code}: ",
         both("không có khóa nào chờ xác nhận với mã này", "no waiting key has this check code"),
     )
-    raise InvitationRefusedError(message)
+    error = InvitationRefusedError(message)
+    error.remedy = both(
+        "Hãy nghe lại mã. Lệnh này chỉ xác nhận khóa của cơ quan chủ trì; khóa của đơn vị được xác nhận trên Bàn làm việc, trang Mời đơn vị.",
+        "Ask for the code again. This command confirms only the authority's keys; a unit's key is confirmed at the desk, under Invite units.",
+    )
+    raise error
