@@ -73,8 +73,9 @@ def _time_commands(
 ) -> Iterator[tuple[str, Cost]]:
     trust = ("--fingerprint", str(SealedLog(folder / "archive").key_fingerprint()))
     archive = str((folder / "archive/archive").resolve())
-    for name, *options in (("verify", "--jobs", "1"), ("export", "--to", str(output))):
-        took = timed([*PYTHON, *THIDUA[1:], name, archive, *options, *trust], 0, **variables)
+    # This archive publishes no figures, so verify leaves that one check undone and exits with 9.
+    for name, code, *options in (("verify", 9, "--jobs", "1"), ("export", 0, "--to", str(output))):
+        took = timed([*PYTHON, *THIDUA[1:], name, archive, *options, *trust], code, **variables)
         yield f"thidua {name}", (took.cpu, took.resident / 1.024)
 
 
