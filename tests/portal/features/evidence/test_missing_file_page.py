@@ -101,7 +101,7 @@ def test_a_file_that_a_restore_lost_is_named_until_its_unit_uploads_it_again(
         desk = f"{restored.url}/ban-lam-viec/LCA"
         assert httpx.get(f"{desk}/tep-thieu", timeout=PATIENCE).status_code == 401
         with closing(connect(restored, unit)) as client:
-            client.flush(patience=PATIENCE)
+            client.flush(patience=PATIENCE, resend=["bao-cao"])
             wait_until(lambda: missing_hashes(client) == [sha256], "the task")
 
             page.goto(desk)

@@ -115,7 +115,8 @@ def test_a_lost_day_that_is_resent_in_the_wrong_order_is_left_to_the_auditor(tmp
         receipts.mkdir()
         for program in reversed(programs):
             program.url = restored.url
-            flushed = program.attempt("outbox", "flush")
+            lost = json.loads(program.attempt("outbox", "flush", "--json").stdout)["events"]
+            flushed = program.attempt("outbox", "flush", *(f"--resend={one['id']}" for one in lost))
             # The backup lacks the file that the member's report cites.
             assert flushed.returncode == (8 if program is member else 0), flushed.stderr
             (receipts / f"{program.code}.jws").write_text(program.run("outbox", "receipts"))
