@@ -14,7 +14,7 @@ from services.reporting.projections.log.corrections import (
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.units import (
-    JudgeActivated,
+    JudgeActivatedV2,
     LogOpened,
     RegulationIssuedV4,
 )
@@ -231,7 +231,7 @@ def collect_cycle_events(entries: Iterable[tuple[int, bytes]], cycle: str) -> Cy
         if {cycle, authority}.intersection(touched(event)):
             kept = facts.history
         elif (event.subject.startswith(cluster) and type(event.data) in OF_FRAMES) or isinstance(
-            event.data, LogOpened | JudgeActivated
+            event.data, LogOpened | JudgeActivatedV2
         ):
             kept = facts.other_years
         else:

@@ -6,7 +6,7 @@ from typing import Any
 from thidua.contracts import service_of
 from thidua.contracts.ballots import ChairElected, VoteCast
 from thidua.contracts.pledges import PledgeSigned
-from thidua.contracts.units import ReportSubmitted
+from thidua.contracts.units import ReportSubmittedV3
 from thidua.deciding.log_index import recorded_event
 from thidua.words.events import event_name
 lazy from thidua.contracts import Event
@@ -23,7 +23,7 @@ def describe_four_events(
     """Yield a line for the last recorded event of each of the four kinds. A year may lack some."""
     events = [(entry.position, recorded_event(entry)) for entry in entries if entry.is_recorded]
     t = language.choose
-    for kind in (ReportSubmitted, VoteCast, ChairElected, PledgeSigned):
+    for kind in (ReportSubmittedV3, VoteCast, ChairElected, PledgeSigned):
         own = [pair for pair in events if pair[1].data.word() == kind.word()]
         if not own:
             continue

@@ -63,7 +63,9 @@ async def test_each_documented_parameter_changes_the_answer(fuller_year, secret_
     places = dict(zip(("authority", "cluster", "year"), CYCLE.split("/"), strict=True))
     places |= {"code": "LCA", "ballot": NAME, "position": refusal["position"]}
     for path, operations in (await client.get("/v1/openapi.json")).json()["paths"].items():
-        queried = [one for one in operations["get"].get("parameters", ()) if one["in"] == "query"]
+        queried = [
+            one for one in operations.get("get", {}).get("parameters", ()) if one["in"] == "query"
+        ]
         required = {one["name"]: values[one["name"]][0] for one in queried if one["required"]}
         reader = {True: secret_reader, False: client}["{ballot}" in path]
         for name in (one["name"] for one in queried):
@@ -87,7 +89,7 @@ async def routes_that_filter_by_type(client):
     found = [
         path
         for path, one in paths.items()
-        if "type" in {each["name"] for each in one["get"].get("parameters", ())}
+        if "type" in {each["name"] for each in one.get("get", {}).get("parameters", ())}
     ]
     assert len(found) >= 3
     return found
@@ -124,5 +126,9 @@ async def test_a_list_refuses_two_values_of_one_filter(client, path):
 async def test_the_document_asks_for_the_access_header_except_on_open_routes(client):
     document = (await client.get("/v1/openapi.json")).json()
     assert document["components"]["securitySchemes"]["access"]["name"] == "Thidua-Access"
-    without = {path for path, one in document["paths"].items() if "security" not in one["get"]}
+    without = {
+        path
+        for path, one in document["paths"].items()
+        if not all("security" in each for each in one.values())
+    }
     assert without == {"/v1/archive", "/v1/asyncapi.json"}

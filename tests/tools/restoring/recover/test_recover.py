@@ -606,7 +606,7 @@ def test_a_log_without_its_keys_is_kept_and_a_lost_log_comes_back_beside_its_key
     for name in ("redis", "archive"):
         shutil.rmtree(new.data / name)
     assert " recover" in refusal_to_start()
-    succeeded(new.admin("recover", "--yes", "--without-receipts"))
+    succeeded(new.admin("recover", "--yes", "--without-receipts", "--without-root-key"))
     assert dict(SealedLog(new.data / "archive").tile_folder().entries())[position] == last
 
 
