@@ -15,12 +15,12 @@ from typing import Final
 import structlog
 from fastapi import FastAPI, Response
 
+from services.backup_schedule.backup_metrics import BackupMetrics
+from services.backup_schedule.backup_scheduler import BackupScheduler
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_status import BackupStatus
+from services.backup_schedule.own_thread import run_in_own_thread
 from services.caretaker.alerts.settings import AlertSettings
-from services.caretaker.backups.schedule.backup_metrics import BackupMetrics
-from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.backup_status import BackupStatus
-from services.caretaker.backups.schedule.own_thread import run_in_own_thread
 from services.caretaker.health.polling import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from services.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.caretaker.heartbeat import HEARTBEAT_SECONDS, write_heartbeat

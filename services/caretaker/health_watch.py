@@ -28,8 +28,8 @@ from services.caretaker.health.key_changes import recent_key_changes
 from services.caretaker.health.polling import HealthPoller, create_poller, parse_metrics
 from thidua.errors import SettingsError
 from thidua.language import both
+lazy from services.backups.backup_report import BackupReport
 lazy from services.caretaker.alerts.settings import AlertSettings
-lazy from services.caretaker.health.backup_report import BackupReport
 
 log = structlog.get_logger(__name__)
 

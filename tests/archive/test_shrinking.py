@@ -13,9 +13,9 @@ from starlette.exceptions import HTTPException
 
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.snapshot import archive_paths
-from services.caretaker.backups.atomic_folder import AtomicFolderWriter
-from services.caretaker.backups.create import copy_archive_files
-from services.caretaker.backups.manifest import ARCHIVE
+from services.backups.atomic_folder import AtomicFolderWriter
+from services.backups.create import copy_archive_files
+from services.backups.manifest import ARCHIVE
 from services.portal.features.audit.archive_files import ArchiveFiles
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from thidua.atomic_files import write_whole

@@ -6,7 +6,7 @@ from typing import Any
 
 import redis
 
-from services.caretaker.backups.verified_log import verify_for_restore
+from services.backups.verified_log import verify_for_restore
 from services.tools.restoring.steps.restore_log import inspect_redis, restore
 from tests.audit.copies import Copy
 from thidua.log import Names

@@ -19,7 +19,7 @@ from services.archive.check_results import (
     store_check,
 )
 from services.archive.integrity import read_integrity_problems
-from services.caretaker.backups.verified_log import verify_for_restore
+from services.backups.verified_log import verify_for_restore
 from services.tools.auditing.commands import explain_result
 from services.tools.monitoring import alert_commands
 from tests.audit.attacks import (

@@ -11,7 +11,7 @@ import pytest
 from services.archive import signer as archive_signer
 from services.archive.settings import ReportingSettings
 from services.archive.store import PUBLIC, ForeignArchiveError, SealedLog
-from services.caretaker.backups.destination import log_identifier
+from services.backups.destination import log_identifier
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.backing_up.backup_trust import trust_backup
 from services.tools.installation.key_files import checkpoint_key_file

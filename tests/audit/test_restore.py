@@ -12,7 +12,7 @@ import redis
 from typer.testing import CliRunner
 lazy from click.testing import Result
 
-from services.caretaker.backups.verified_log import NotRestoredError, verify_for_restore
+from services.backups.verified_log import NotRestoredError, verify_for_restore
 from services.common.installation.home_folder import RECORD
 from services.tools.demo.sandbox import JUDGES
 from services.tools.restoring.steps.restore_log import inspect_redis

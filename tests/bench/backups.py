@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 import pytest
 
-from services.caretaker.backups.rotation import KEPT_EXTRAS
+from services.backups.rotation import KEPT_EXTRAS
 from tests.bench.hall_backups import measure_hall_with_backup, waiting_halls
 from tests.bench.province_backups import measure_province
 from tests.support import waiting

@@ -11,10 +11,10 @@ import psutil
 
 from services.archive.check_results import read_checks
 from services.archive.store import SealedLog
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_state import Schedule
+from services.backups.destination import SCHEDULE_FILE
 from services.caretaker.app import BACKUP_DELAY_SECONDS
-from services.caretaker.backups.destination import SCHEDULE_FILE
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.caretaker.backups.schedule.backup_state import Schedule
 from tests.bench.baseline import start_interpreter
 from tests.bench.serving import serving
 from tests.bench.starting import THIDUA

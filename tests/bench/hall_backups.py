@@ -11,9 +11,9 @@ from pathlib import Path
 from statistics import median
 from typing import Final, NamedTuple
 
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_state import WORK_FOLDER
 from services.caretaker.app import BACKUP_POLL_SECONDS
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.backup_state import WORK_FOLDER
 from tests.bench.baseline import LAST_RELEASE, Baseline, start_interpreter
 from tests.bench.caretakers import Installation, is_archive_checked, serving_with_backup
 from tests.bench.hall import SERVE_OPTIONS, Hall, hold_roll_call, prepare_hall, wait_for_moment

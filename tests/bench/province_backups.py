@@ -13,12 +13,12 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from services.archive.store import Archive
-from services.caretaker.backups.bucket_copy import BackupBucket
-from services.caretaker.backups.manifest import ARCHIVE
-from services.caretaker.backups.retention import BackupName
-from services.caretaker.backups.rotation import KEPT_EXTRAS
-from services.caretaker.backups.schedule.backup_settings import BUCKET_URL
-from services.caretaker.backups.schedule.extra_rules import last_duration
+from services.backup_schedule.backup_settings import BUCKET_URL
+from services.backup_schedule.extra_rules import last_duration
+from services.backups.bucket_copy import BackupBucket
+from services.backups.manifest import ARCHIVE
+from services.backups.retention import BackupName
+from services.backups.rotation import KEPT_EXTRAS
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.tools.installation.new_log import write_genesis_record
 from services.tools.installation.served.data_folder import DataFolder

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from services.archive.store import SealedLog
-from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
+from services.backups.evidence_copy import evidence_recorded_as_stored
 from services.door.evidence.store import FileUsageRecord, FolderStore, store_upload
 from tests.support.waiting import wait_until
 from thidua.clock import to_ms

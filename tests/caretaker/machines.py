@@ -7,10 +7,10 @@ from datetime import datetime, timedelta
 import pytest
 from typer.testing import CliRunner
 
-from services.caretaker.backups.schedule import off_machine
-from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.backup_status import report_backups
+from services.backup_schedule import off_machine
+from services.backup_schedule.backup_scheduler import BackupScheduler
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_status import report_backups
 from services.common.installation.key_digests import key_digests
 from services.tools.backing_up.schedule_commands import app
 from thidua.clock import LOCAL

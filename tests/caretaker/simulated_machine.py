@@ -7,18 +7,18 @@ Its backups have a real Merkle tree, but no entries that could be verified.
 import shutil
 from typing import override
 
-from services.caretaker.backups.history import History
-from services.caretaker.backups.marker import (
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_status import measure_uncopied
+from services.backup_schedule.backup_tasks import copy_to_bucket
+from services.backup_schedule.live_log import LiveContents
+from services.backup_schedule.task_process import TaskFailedError
+from services.backups.history import History
+from services.backups.marker import (
     record_backup,
     record_extra_backup,
     record_verification,
 )
-from services.caretaker.backups.retention import BackupName
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.caretaker.backups.schedule.backup_status import measure_uncopied
-from services.caretaker.backups.schedule.backup_tasks import copy_to_bucket
-from services.caretaker.backups.schedule.live_log import LiveContents
-from services.caretaker.backups.schedule.task_process import TaskFailedError
+from services.backups.retention import BackupName
 from tests.caretaker.machines import Machine
 from tests.tools.backing_up.small_backups import write_small_backup
 from thidua.clock import format_instant, to_ms

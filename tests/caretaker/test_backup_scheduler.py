@@ -14,19 +14,19 @@ from types import SimpleNamespace
 import pytest
 from prometheus_client import CollectorRegistry
 
-from services.caretaker.backups.marker import record_verification
-from services.caretaker.backups.retention import BackupName
-from services.caretaker.backups.schedule import backup_scheduler, task_process
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.caretaker.backups.schedule.backup_metrics import BackupMetrics
-from services.caretaker.backups.schedule.backup_rules import assess_backups
-from services.caretaker.backups.schedule.backup_state import Schedule, TaskState
-from services.caretaker.backups.schedule.backup_status import BackupStatus
-from services.caretaker.backups.schedule.backup_tasks import VaultMissingError, back_up_vault
-from services.caretaker.backups.vault_backup import read_vault_backup
+from services.backup_schedule import backup_scheduler, task_process
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_metrics import BackupMetrics
+from services.backup_schedule.backup_rules import assess_backups
+from services.backup_schedule.backup_state import Schedule, TaskState
+from services.backup_schedule.backup_status import BackupStatus
+from services.backup_schedule.backup_tasks import VaultMissingError, back_up_vault
+from services.backups.marker import record_verification
+from services.backups.retention import BackupName
 from services.common.installation.key_digests import key_digests, refresh_key_digests
 from services.common.installation.suggestions import FOLDER, PLACE
-from services.common.vault import Vault
+from services.vault.backup import read_vault_backup
+from services.vault.store import Vault
 from tests.audit.persons import row
 from tests.caretaker.machines import Machine
 from tests.caretaker.scripted_task import TASK

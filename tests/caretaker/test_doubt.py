@@ -9,10 +9,10 @@ from datetime import timedelta
 
 import pytest
 
-from services.caretaker.backups.bucket_copy import BackupBucket
-from services.caretaker.backups.manifest import MANIFEST
-from services.caretaker.backups.rotation import KEPT_EXTRAS
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backups.bucket_copy import BackupBucket
+from services.backups.manifest import MANIFEST
+from services.backups.rotation import KEPT_EXTRAS
 from tests.caretaker.simulated_machine import SimulatedMachine
 
 YEAR = timedelta(days=365)

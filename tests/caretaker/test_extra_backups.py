@@ -10,10 +10,10 @@ from typing import Literal
 import pytest
 from pydantic import TypeAdapter
 
-from services.caretaker.backups.bucket_copy import BackupBucket
-from services.caretaker.backups.marker import record_verification
-from services.caretaker.backups.rotation import KEPT_EXTRAS
-from services.caretaker.backups.schedule.extra_rules import PAUSE_RATIO
+from services.backup_schedule.extra_rules import PAUSE_RATIO
+from services.backups.bucket_copy import BackupBucket
+from services.backups.marker import record_verification
+from services.backups.rotation import KEPT_EXTRAS
 from tests.caretaker.simulated_machine import SimulatedMachine
 from tests.caretaker.status_lines import status_line
 from thidua_server.service.bucket import Bucket, BucketRefusedError

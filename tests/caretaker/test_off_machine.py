@@ -6,15 +6,15 @@ import shutil
 
 import pytest
 
-from services.caretaker.backups import destination, mounts
-from services.caretaker.backups.destination import (
+from services.backup_schedule import off_machine
+from services.backups import destination, mounts
+from services.backups.destination import (
     MountMissingError,
     OtherLogError,
     check_manual_target,
     is_confirmed,
 )
-from services.caretaker.backups.mounts import Mount
-from services.caretaker.backups.schedule import off_machine
+from services.backups.mounts import Mount
 from services.common.installation.suggestions import PLACE
 from tests.caretaker.simulated_machine import SimulatedMachine
 from tests.caretaker.status_lines import health_report

@@ -4,8 +4,8 @@ import shutil
 
 import pytest
 
-from services.caretaker.backups.schedule import off_machine
-from services.caretaker.backups.schedule.backup_status import BackupStatus
+from services.backup_schedule import off_machine
+from services.backup_schedule.backup_status import BackupStatus
 from services.caretaker.health.assessment import CaretakerStatus, HealthSnapshot, assess_health
 from services.common.installation.only_here import read_only_here
 from services.tools.backing_up.recorded_copies import record_restored_backup

@@ -9,9 +9,9 @@ import pytest
 import uvicorn
 from structlog.testing import capture_logs
 
+from services.backup_schedule import task_process
+from services.backup_schedule.backup_scheduler import BackupScheduler
 from services.caretaker import app
-from services.caretaker.backups.schedule import task_process
-from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
 from services.caretaker.health.assessment import CARETAKER, assess_health
 from services.caretaker.health.polling import HealthPoller
 from tests.caretaker.scripted_task import TASK

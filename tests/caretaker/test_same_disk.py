@@ -5,8 +5,8 @@ import shutil
 
 import pytest
 
-from services.caretaker.backups import mounts
-from services.caretaker.backups.schedule.off_machine import SameDiskError, check_other_disk
+from services.backup_schedule.off_machine import SameDiskError, check_other_disk
+from services.backups import mounts
 from tests.caretaker.simulated_machine import SimulatedMachine
 
 

@@ -8,10 +8,10 @@ from contextlib import contextmanager
 import pytest
 from prometheus_client import CollectorRegistry
 
-from services.caretaker.backups.schedule import backup_status, own_thread
-from services.caretaker.backups.schedule.backup_metrics import BackupMetrics
-from services.caretaker.backups.schedule.backup_status import BackupStatus
-from services.caretaker.backups.schedule.own_thread import run_in_own_thread
+from services.backup_schedule import backup_status, own_thread
+from services.backup_schedule.backup_metrics import BackupMetrics
+from services.backup_schedule.backup_status import BackupStatus
+from services.backup_schedule.own_thread import run_in_own_thread
 from services.caretaker.health.damage import DamagedDataError
 from services.common.installation import reaching
 from services.common.installation.reaching import FolderSilentError, reach

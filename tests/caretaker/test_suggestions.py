@@ -8,9 +8,9 @@ from datetime import UTC, datetime
 
 import pytest
 
+from services.backup_schedule import backup_rules
 from services.caretaker.alerts import message
 from services.caretaker.alerts.rules import Alert, Incident
-from services.caretaker.backups.schedule import backup_rules
 from services.caretaker.health import assessment, problems
 from services.caretaker.health.assessment import HealthSnapshot, assess_health
 from services.caretaker.health.polling import create_poller

@@ -6,8 +6,8 @@ from datetime import timedelta
 import pytest
 from prometheus_client import CollectorRegistry
 
-from services.caretaker.backups.schedule.backup_metrics import BackupMetrics
-from services.caretaker.backups.schedule.backup_status import BackupStatus
+from services.backup_schedule.backup_metrics import BackupMetrics
+from services.backup_schedule.backup_status import BackupStatus
 from tests.caretaker.simulated_machine import SimulatedMachine
 from tests.caretaker.status_lines import health_report, status_line
 

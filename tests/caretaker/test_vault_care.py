@@ -5,10 +5,10 @@ from datetime import date
 
 import pytest
 
-from services.caretaker.backups.retention import BackupName
-from services.caretaker.backups.schedule import off_machine
-from services.caretaker.backups.vault_backup import write_vault_backup
-from services.common.vault import Vault
+from services.backup_schedule import off_machine
+from services.backups.retention import BackupName
+from services.vault.backup import write_vault_backup
+from services.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, row
 from tests.caretaker.simulated_machine import SimulatedMachine
 from tests.support.clock import real_now

@@ -5,7 +5,7 @@ import os
 
 import pytest
 
-from services.caretaker.backups.schedule.backup_status import BackupStatus
+from services.backup_schedule.backup_status import BackupStatus
 from services.caretaker.health.assessment import CaretakerStatus, HealthSnapshot, assess_health
 from services.tools.monitoring.status_report import format_report
 from tests.caretaker.simulated_machine import SimulatedMachine

@@ -2,14 +2,14 @@
 
 from typing import Any, Final
 
+from services.backups.backup_marker import BackupMarker
+from services.backups.backup_report import BackupReport
 from services.caretaker.health.assessment import (
     FOLLOWERS,
     PROCESSES,
     CaretakerStatus,
     HealthSnapshot,
 )
-from services.caretaker.health.backup_marker import BackupMarker
-from services.caretaker.health.backup_report import BackupReport
 
 DOOR: Final[dict[str, Any]] = {
     "position": 90,

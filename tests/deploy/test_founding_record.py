@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from services.caretaker.backups.verified_log import load_trust_policy
+from services.backups.verified_log import load_trust_policy
 from services.common.installation.founding_record import (
     GenesisRecord,
     RecordUnreadableError,

@@ -11,6 +11,7 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
+from services.backups.backup_report import BackupReport
 from services.caretaker.health.assessment import (
     DECIDING,
     FOLLOWERS,
@@ -21,7 +22,6 @@ from services.caretaker.health.assessment import (
     HealthSnapshot,
     assess_health,
 )
-from services.caretaker.health.backup_report import BackupReport
 from services.caretaker.health.polling import (
     CARETAKER_STATUS,
     HealthPoller,

@@ -9,10 +9,10 @@ import pytest
 import yaml
 
 from services.__main__ import PORTS
-from services.caretaker.backups.schedule.backup_metrics import BackupMetrics
-from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.backup_status import BackupStatus
+from services.backup_schedule.backup_metrics import BackupMetrics
+from services.backup_schedule.backup_scheduler import BackupScheduler
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_status import BackupStatus
 from services.caretaker.health.assessment import PROCESSES as ASKED
 from services.caretaker.health.polling import PORTS as ASKED_ON
 from services.combined.app import ReportingMetrics

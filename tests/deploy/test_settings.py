@@ -10,9 +10,9 @@ import pytest
 import yaml
 
 from services.archive.settings import ReportingSettings
+from services.backup_schedule.backup_settings import BackupScheduleSettings
 from services.ballots.page.routes import BallotsSettings
 from services.caretaker.alerts.settings import AlertSettings
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.door.app import DoorSettings
 from services.tools.backing_up.backup_command import backup
 from services.tools.installing.init import init

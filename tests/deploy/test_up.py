@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from cryptography import x509
 
-from services.caretaker.health.backup_report import NO_SECOND_PLACE
+from services.backups.backup_report import NO_SECOND_PLACE
 from services.caretaker.health.polling import CARETAKER_STATUS_PATH
 from tests.deploy.stack import DEPLOY
 from tests.support.certificates import issued

@@ -20,8 +20,8 @@ from typer.main import get_command
 lazy from click import Command, Parameter
 
 from services import __main__ as processes
+from services.backup_schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.alerts.settings import AlertSettings
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.common.processes import FACTORIES
 from tests.released.library import library
 from tests.released.listings import write_listing

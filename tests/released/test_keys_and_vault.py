@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from services.caretaker.backups.vault_backup import read_vault_backup
-from services.common.vault import Vault
+from services.vault.backup import read_vault_backup
+from services.vault.store import Vault
 from tests.audit.persons import REFS, row
 from tests.released.opened import releases_with, unpacked
 from thidua.signing import Algorithm, SigningKey

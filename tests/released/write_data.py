@@ -20,12 +20,12 @@ import httpx
 import redis
 from typer.testing import CliRunner
 
-from services.common.vault import Vault
 from services.tools.demo.format import read_scenario
 from services.tools.demo.results import write_trust_policy
 from services.tools.demo.sandbox import Sandbox, plan_sandbox_log, sandbox
 from services.tools.demo.secret_ballots import with_secret_ballots
-from services.tools.running.vault_commands import app as vault_commands
+from services.tools.vault.commands import app as vault_commands
+from services.vault.store import Vault
 from tests.audit.persons import REFS, row
 from tests.audit.sealed import sealed
 from tests.door.evidence.files import pdf

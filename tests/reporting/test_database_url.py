@@ -6,8 +6,8 @@ from sqlalchemy.exc import ArgumentError
 
 from services.common.database_url import parse_database_url
 from services.common.installation.store_address import postgres_address
-from services.common.vault import Vault
 from services.reporting.engine.database import open_engine
+from services.vault.store import Vault
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 

@@ -12,7 +12,7 @@ import httpx
 import pytest
 import yaml
 
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_folder import BackupFolder
 from services.tools.installation.provisioning.secrets_folder import APPLICATION_UID
 from services.tools.installation.served.data_folder import DataFolder
 from services.tools.installation.served.settings import operator_environment

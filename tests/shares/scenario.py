@@ -7,8 +7,8 @@ from datetime import timedelta
 
 import pytest
 
-from services.caretaker.backups.retention import BackupName
-from services.caretaker.backups.schedule.backup_state import WORK_FOLDER
+from services.backup_schedule.backup_state import WORK_FOLDER
+from services.backups.retention import BackupName
 from services.tools.restoring.steps.newer_backups import describe_newer_backup
 from tests.notifications.receivers import webhook_receiver
 from tests.support import waiting

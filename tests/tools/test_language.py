@@ -8,7 +8,7 @@ from typing import override
 import pytest
 
 from services.archive.trimming import NotTrimmedError
-from services.caretaker.backups.verified_log import NotRestoredError, load_trust_policy
+from services.backups.verified_log import NotRestoredError, load_trust_policy
 from services.tools.installing.setup.invitations import setup_link_lines
 from services.tools.keys.authority_keys import KeyNotRegisteredError
 from services.tools.restoring.steps.clear_alarm import AlarmNotClearedError

@@ -2,8 +2,8 @@
 
 import pytest
 
+from services.backups.backup_report import BackupReport
 from services.caretaker.health.assessment import CaretakerStatus, HealthSnapshot, assess_health
-from services.caretaker.health.backup_report import BackupReport
 from services.common.installation.kept_judge import DECLINED_FILE, is_judge_kept, keep_judge
 from services.tools.installing.upgrading import _upgrade_report
 from services.tools.monitoring.status_report import format_report

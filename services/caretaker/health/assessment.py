@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final, Literal
 
-from services.caretaker.health.backup_marker import BackupMarker
-from services.caretaker.health.backup_report import (
+from services.backups.backup_marker import BackupMarker
+from services.backups.backup_report import (
     LATEST_GONE,
     NOT_COPIED,
     STATE_UNKNOWN,

@@ -15,6 +15,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from pydantic import TypeAdapter
 from pydantic_settings import BaseSettings, SettingsConfigDict
 
+from services.backups.backup_marker import BackupMarker, as_checked, read_marker
 from services.caretaker.health.assessment import (
     CARETAKER,
     COMBINED_REPORTING,
@@ -26,7 +27,6 @@ from services.caretaker.health.assessment import (
     Figures,
     HealthSnapshot,
 )
-from services.caretaker.health.backup_marker import BackupMarker, as_checked, read_marker
 from services.caretaker.health.entry_points import (
     DEFAULT_DOMAIN,
     SITE_NAME,

@@ -10,19 +10,19 @@ from typing import Annotated
 
 import typer
 
-from services.caretaker.backups.atomic_folder import TargetExistsError
-from services.caretaker.backups.checking import VerifiedBackup, verify_backup
-from services.caretaker.backups.create import (
+from services.backup_schedule.off_machine import check_other_disk
+from services.backups.atomic_folder import TargetExistsError
+from services.backups.checking import VerifiedBackup, verify_backup
+from services.backups.create import (
     LATER_ENTRIES_COMMITTED,
     check_folders_separate,
     omission_message,
 )
-from services.caretaker.backups.destination import check_manual_target
-from services.caretaker.backups.marker import record_backup, record_verification
-from services.caretaker.backups.schedule.off_machine import check_other_disk
-from services.caretaker.backups.settings import BackupSettings
-from services.caretaker.backups.verified_log import load_trust_policy
-from services.caretaker.backups.writing import back_up_from_settings
+from services.backups.destination import check_manual_target
+from services.backups.marker import record_backup, record_verification
+from services.backups.settings import BackupSettings
+from services.backups.verified_log import load_trust_policy
+from services.backups.writing import back_up_from_settings
 from services.common.access.mode import LABELS
 from services.common.installation.exits import VERIFICATION_ERRORS, exit_on_error
 from services.common.installation.home_folder import POLICY_FILE, RECORD
@@ -56,7 +56,7 @@ from thidua.errors import RejectError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join, labelled
 from thidua.tlog.log_keys import LOG_KEYS
-lazy from services.caretaker.backups.manifest import KeysManifest, Manifest
+lazy from services.backups.manifest import KeysManifest, Manifest
 
 MIB = 1 << 20
 _TRIAL_REASON = "Kiểm tra bản sao lưu"

@@ -6,10 +6,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
-from services.caretaker.backups.create import CONFIGURATION
-from services.caretaker.backups.manifest import ARCHIVE
-from services.caretaker.backups.retention import parse_backup_names
-from services.caretaker.backups.verified_log import NotRestoredError, load_trust_policy
+from services.backups.create import CONFIGURATION
+from services.backups.manifest import ARCHIVE
+from services.backups.retention import parse_backup_names
+from services.backups.verified_log import NotRestoredError, load_trust_policy
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD
 from services.tools.installation.key_files.log_key_trust import (

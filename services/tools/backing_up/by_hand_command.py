@@ -1,6 +1,6 @@
 """``thidua backups by-hand``: the decision to do without a second place."""
 
-from services.caretaker.backups.schedule.copy_records import read_copies, write_copies
+from services.backup_schedule.copy_records import read_copies, write_copies
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.only_here import LONGEST_DAYS

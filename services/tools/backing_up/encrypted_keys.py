@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from services.caretaker.backups.atomic_folder import AtomicFolderWriter
-from services.caretaker.backups.create import back_up_keys
-from services.caretaker.backups.manifest import KeysManifest, check_files, read_keys_manifest
+from services.backups.atomic_folder import AtomicFolderWriter
+from services.backups.create import back_up_keys
+from services.backups.manifest import KeysManifest, check_files, read_keys_manifest
 from services.common.installation.scratch import folder_for_keys
 from services.tools.installation.key_files.encrypted_copy import (
     ENCRYPTED_KEYS,

@@ -5,15 +5,15 @@ from typing import Annotated, Final
 
 import typer
 
-from services.caretaker.backups.destination import check_owner, is_confirmed
-from services.caretaker.backups.mounts import Mount, find_mount
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.off_machine import (
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.off_machine import (
     check_other_disk,
     confirm_mount,
     withdraw_confirmation,
 )
+from services.backups.destination import check_owner, is_confirmed
+from services.backups.mounts import Mount, find_mount
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.reaching import reach

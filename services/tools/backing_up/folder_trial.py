@@ -7,10 +7,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final
 
-from services.caretaker.backups.atomic_folder import AtomicFolderWriter, DiskUse
-from services.caretaker.backups.manifest import KeysManifest, check_files
-from services.caretaker.backups.mounts import NFS, SMB, Mount, find_mount
-from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
+from services.backup_schedule.backup_folder import BackupFolder, BackupRunningError
+from services.backups.atomic_folder import AtomicFolderWriter, DiskUse
+from services.backups.manifest import KeysManifest, check_files
+from services.backups.mounts import NFS, SMB, Mount, find_mount
 from services.common.installation.suggestions import Installation
 from services.tools.installation.provisioning.secrets_folder import APPLICATION_UID
 from thidua.atomic_files import write_whole

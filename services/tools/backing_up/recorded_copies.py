@@ -4,27 +4,25 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from services.caretaker.backups.destination import (
-    require_folder,
-)
-from services.caretaker.backups.history import LogEnd
-from services.caretaker.backups.manifest import (
-    InvalidBackupError,
-    check_files,
-    read_keys_manifest,
-    read_manifest,
-)
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.backup_state import (
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_state import (
     BackupCopy,
     Copies,
     KeysCopy,
     VaultCopy,
 )
-from services.caretaker.backups.schedule.copy_records import read_copies, write_copies
-from services.caretaker.backups.schedule.off_machine import SameDiskError, check_other_disk
-from services.caretaker.backups.vault_backup import FILE as VAULT_FILE
-from services.caretaker.backups.vault_backup import read_vault_backup
+from services.backup_schedule.copy_records import read_copies, write_copies
+from services.backup_schedule.off_machine import SameDiskError, check_other_disk
+from services.backups.destination import (
+    require_folder,
+)
+from services.backups.history import LogEnd
+from services.backups.manifest import (
+    InvalidBackupError,
+    check_files,
+    read_keys_manifest,
+    read_manifest,
+)
 from services.common.installation.home_folder import RECORD
 from services.common.installation.key_digests import (
     commit_point_file,
@@ -42,6 +40,8 @@ from services.common.installation.suggestions import (
     with_commands,
 )
 from services.tools.installation.key_files.root_key import warn_if_copy_lacks_root_key
+from services.vault.backup import FILE as VAULT_FILE
+from services.vault.backup import read_vault_backup
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError
 from thidua.language import both, concat

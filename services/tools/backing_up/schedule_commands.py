@@ -9,23 +9,23 @@ from typing import Annotated, Any, Final
 
 import typer
 
-from services.caretaker.backups.bucket_copy import BackupBucket, BackupNotInBucketError
-from services.caretaker.backups.changed_files import FileInspector
-from services.caretaker.backups.create import check_folders_separate
-from services.caretaker.backups.destination import (
-    WrongFolderError,
-    check_folder,
-)
-from services.caretaker.backups.marker import read_backup_marker
-from services.caretaker.backups.retention import BackupName, oldest_first
-from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
-from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.backup_state import (
+from services.backup_schedule.backup_folder import BackupFolder, BackupRunningError
+from services.backup_schedule.backup_scheduler import BackupScheduler
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_state import (
     Copies,
     Failure,
     Task,
 )
+from services.backups.bucket_copy import BackupBucket, BackupNotInBucketError
+from services.backups.changed_files import FileInspector
+from services.backups.create import check_folders_separate
+from services.backups.destination import (
+    WrongFolderError,
+    check_folder,
+)
+from services.backups.marker import read_backup_marker
+from services.backups.retention import BackupName, oldest_first
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.reaching import FolderSilentError, reach
@@ -58,7 +58,7 @@ from thidua.errors import RejectError, SettingsError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join, labelled, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-lazy from services.caretaker.backups.rotation import BackupPlace
+lazy from services.backups.rotation import BackupPlace
 
 MIB: Final = 1 << 20
 LATEST: Final = "latest"

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from services.archive.store import ArchiveLockedError, SealedLog
-from services.caretaker.backups.retention import oldest_first, parse_backup_names
+from services.backups.retention import oldest_first, parse_backup_names
 from services.caretaker.health.damage import DAMAGED
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.partition import configured_names

@@ -10,7 +10,7 @@ from typing import Annotated, Final
 import typer
 
 from services.archive.store import SealedLog
-from services.caretaker.backups.settings import BackupSettings
+from services.backups.settings import BackupSettings
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.redis_connection import ANSWER_SECONDS

@@ -11,13 +11,13 @@ from typing import Annotated, Any, Final
 import typer
 lazy from sqlalchemy import Engine
 
-from services.caretaker.backups.atomic_folder import DiskSpaceError
-from services.caretaker.backups.checking import VerifiedBackup, read_log_page, verify_backup
-from services.caretaker.backups.destination import check_manual_target
-from services.caretaker.backups.marker import record_backup, record_verification
-from services.caretaker.backups.settings import BackupSettings
-from services.caretaker.backups.verified_log import load_trust_policy
-from services.caretaker.backups.writing import back_up_from_settings
+from services.backups.atomic_folder import DiskSpaceError
+from services.backups.checking import VerifiedBackup, read_log_page, verify_backup
+from services.backups.destination import check_manual_target
+from services.backups.marker import record_backup, record_verification
+from services.backups.settings import BackupSettings
+from services.backups.verified_log import load_trust_policy
+from services.backups.writing import back_up_from_settings
 from services.caretaker.health.judge_warning import outdated_judge_warnings
 from services.common.installation.exits import exit_on_error
 from services.common.installation.redis_connection import ANSWER_SECONDS

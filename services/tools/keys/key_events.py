@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from contextlib import closing
 from typing import Any, Final
 
-from services.caretaker.backups.verified_log import LogToRestore
+from services.backups.verified_log import LogToRestore
 from services.tools.log_access import run_with_log
 from services.tools.refusals import describe_refusal
 from thidua.client.door_client import DoorClient, Publisher, Reply

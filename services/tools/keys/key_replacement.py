@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final
 
 from services.archive.signer import check_stored_notes, countersign_archive
-from services.caretaker.backups.verified_log import LogToRestore, verify_for_restore
+from services.backups.verified_log import LogToRestore, verify_for_restore
 from services.common.installation.door_key_files import public_key_in
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import load_or_create_key

@@ -17,7 +17,7 @@ from typing import Annotated, Any, Final
 import typer
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_der_public_key
 
-from services.caretaker.backups.verified_log import verify_for_restore
+from services.backups.verified_log import verify_for_restore
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.suggestions import Installation, Suggestion

@@ -37,7 +37,7 @@ from thidua.errors import RejectError
 from thidua.language import both, concat, labelled
 from thidua.signing import SigningKey
 from thidua.tlog.key_fingerprint import key_fingerprint
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 
 
 class StillRunningError(RejectError):

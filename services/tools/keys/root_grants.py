@@ -11,7 +11,7 @@ from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.language import both
 from thidua.log import read_entry
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 
 
 @dataclass(frozen=True, slots=True)

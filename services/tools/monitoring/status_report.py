@@ -12,7 +12,7 @@ from services.caretaker.health.readiness_words import with_vietnamese
 from services.common.access.mode import LABELS
 from thidua.clock import LOCAL, parse_instant
 from thidua.language import Bilingual, Message, both, concat, join, labelled
-lazy from services.caretaker.health.backup_report import ExtraBackups, Uncopied
+lazy from services.backups.backup_report import ExtraBackups, Uncopied
 
 MINUTE: Final = 60
 

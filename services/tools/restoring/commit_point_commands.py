@@ -12,10 +12,10 @@ from typing import Annotated, Any
 import typer
 
 from services.archive.store import SealedLog
-from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
-from services.caretaker.backups.schedule.off_machine import withdraw_confirmation
-from services.caretaker.backups.settings import BackupSettings
-from services.caretaker.backups.verified_log import LogToRestore, load_trust_policy
+from services.backup_schedule.off_machine import withdraw_confirmation
+from services.backups.evidence_copy import evidence_recorded_as_stored
+from services.backups.settings import BackupSettings
+from services.backups.verified_log import LogToRestore, load_trust_policy
 from services.common.installation.exits import exit_on_error
 from services.common.installation.suggestions import FOLDER, with_commands
 from services.door.evidence.bucket import BucketStore

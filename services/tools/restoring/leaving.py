@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Final
 
 from services.archive.restores import Restore
-from services.caretaker.backups.destination import WrongFolderError, require_folder
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.settings import BackupSettings
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backups.destination import WrongFolderError, require_folder
+from services.backups.settings import BackupSettings
 from services.common.installation.reaching import FolderSilentError, reach
 from services.door.evidence.store import (
     StoreUnavailableError,

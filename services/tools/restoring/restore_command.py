@@ -9,7 +9,7 @@ from typing import Annotated
 
 import typer
 
-from services.caretaker.backups.settings import BackupSettings
+from services.backups.settings import BackupSettings
 from services.common.installation.exits import exit_on_error
 from services.tools.options import (
     HOME,

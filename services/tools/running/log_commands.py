@@ -7,7 +7,7 @@ from typing import Annotated, Any
 import typer
 
 from services.archive.trimming import NotTrimmedError, trim_log_to
-from services.caretaker.backups.verified_log import (
+from services.backups.verified_log import (
     load_trust_policy,
 )
 from services.common.installation.exits import exit_on_error

@@ -8,7 +8,7 @@ from services.archive.trimming import (
     latest_final_checkpoint,
     trim_limits,
 )
-from services.caretaker.backups.verified_log import archive_folder, check_merkle_tree
+from services.backups.verified_log import archive_folder, check_merkle_tree
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside

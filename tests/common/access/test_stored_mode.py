@@ -3,8 +3,8 @@
 import pytest
 from typer.testing import CliRunner
 
-from services.caretaker.backups.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
-from services.caretaker.backups.settings import BackupSettings
+from services.backups.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
+from services.backups.settings import BackupSettings
 from services.common.access.guard import AccessConfiguration
 from services.common.access.mode import read_mode, store_mode
 from services.common.access.settings import AccessSettings

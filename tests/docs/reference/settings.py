@@ -7,8 +7,8 @@ from typing import Final
 from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
+from services.backup_schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.alerts.settings import AlertSettings
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.common.access.settings import AccessSettings
 from services.door.evidence.settings import EvidenceSettings, EvidenceStoreSettings
 from services.door.settings import DoorSettings

@@ -6,7 +6,7 @@ import uuid
 
 import pytest
 
-from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
+from services.backups.evidence_copy import evidence_recorded_as_stored
 from services.door.evidence.store import FolderStore
 from tests.door.drafters import FORM, holder
 from tests.door.evidence.files import pdf

@@ -9,8 +9,8 @@ import httpx
 import pytest
 
 from services.archive.settings import ReportingSettings
+from services.backup_schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.alerts.settings import AlertSettings
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.health.assessment import HealthSnapshot, assess_health
 from services.caretaker.health.polling import parse_metrics
 from services.door.app import create_app as create_door

@@ -1,7 +1,7 @@
 """Folders in the format of a backup, with arbitrary content."""
 
-from services.caretaker.backups.atomic_folder import AtomicFolderWriter
-from services.caretaker.backups.manifest import LogSummary, Manifest
+from services.backups.atomic_folder import AtomicFolderWriter
+from services.backups.manifest import LogSummary, Manifest
 
 
 def write_small_backup(

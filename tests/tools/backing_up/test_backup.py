@@ -20,21 +20,22 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from typer.testing import CliRunner
 
-from services.caretaker.backups import create
-from services.caretaker.backups.atomic_folder import (
+from services.backups import create
+from services.backups.atomic_folder import (
     AtomicFolderWriter,
     DiskSpaceError,
     TargetExistsError,
 )
-from services.caretaker.backups.checking import verify_backup
-from services.caretaker.backups.create import (
+from services.backups.backup_marker import FILE as MARKER
+from services.backups.checking import verify_backup
+from services.backups.create import (
     BackupSources,
     NotArchivedYetError,
     check_folders_separate,
     create_backup,
 )
-from services.caretaker.backups.evidence_copy import EVIDENCE
-from services.caretaker.backups.manifest import (
+from services.backups.evidence_copy import EVIDENCE
+from services.backups.manifest import (
     MANIFEST,
     SUM,
     KeysManifest,
@@ -45,7 +46,6 @@ from services.caretaker.backups.manifest import (
     size_and_sha256,
 )
 from services.caretaker.health.assessment import PROCESSES
-from services.caretaker.health.backup_marker import FILE as MARKER
 from services.common.installation.home_folder import RECORD
 from services.door.evidence.store import SPOOL_FOLDER, FolderStore
 from services.tools.monitoring.status import status
@@ -356,7 +356,7 @@ def test_figures_that_do_not_follow_from_the_log_are_named(played: Played, copie
 
 PAUSED = """
 import os, sys, time
-from services.caretaker.backups.atomic_folder import AtomicFolderWriter
+from services.backups.atomic_folder import AtomicFolderWriter
 whole = AtomicFolderWriter.finish
 def paused(self, manifest):
     print("writing", flush=True)

@@ -11,7 +11,7 @@ from unicodedata import normalize
 import pytest
 from typer.testing import CliRunner
 
-from services.caretaker.backups.schedule.backup_state import COPIES_FILE
+from services.backup_schedule.backup_state import COPIES_FILE
 from services.tools.backing_up.encrypted_keys import open_keys_copy
 from services.tools.backing_up.schedule_commands import app
 from services.tools.installation.key_files.encrypted_copy import (

@@ -13,28 +13,28 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.caretaker.backups import create
-from services.caretaker.backups.atomic_folder import DiskSpaceError
-from services.caretaker.backups.checking import verify_backup
-from services.caretaker.backups.continuation import describe_replay
-from services.caretaker.backups.evidence_copy import EvidenceBackupCopier
-from services.caretaker.backups.manifest import (
+from services.backup_schedule import task_process
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_scheduler import BackupScheduler
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_status import report_backups
+from services.backup_schedule.backup_tasks import back_up_change, back_up_log
+from services.backups import create
+from services.backups.atomic_folder import DiskSpaceError
+from services.backups.backup_marker import FILE, read_marker
+from services.backups.checking import verify_backup
+from services.backups.continuation import describe_replay
+from services.backups.evidence_copy import EvidenceBackupCopier
+from services.backups.manifest import (
     InvalidBackupError,
     ManifestFile,
     manifest_sha256,
     read_manifest,
 )
-from services.caretaker.backups.marker import read_backup_marker, record_verification
-from services.caretaker.backups.redis_state import take_snapshot
-from services.caretaker.backups.replayed import read_replayed, write_replayed
-from services.caretaker.backups.retention import BackupName
-from services.caretaker.backups.schedule import task_process
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.backup_status import report_backups
-from services.caretaker.backups.schedule.backup_tasks import back_up_change, back_up_log
-from services.caretaker.health.backup_marker import FILE, read_marker
+from services.backups.marker import read_backup_marker, record_verification
+from services.backups.redis_state import take_snapshot
+from services.backups.replayed import read_replayed, write_replayed
+from services.backups.retention import BackupName
 from services.common.installation.exits import VERIFICATION_ERRORS
 from services.tools.backing_up.schedule_commands import app
 from services.tools.installation.provisioning.redis_users import render_redis_acl
@@ -47,8 +47,8 @@ pytestmark = pytest.mark.system
 
 TASK_ON_A_FULL_DISK = """
 import errno, sys
-from services.caretaker.backups.atomic_folder import AtomicFolderWriter
-from services.caretaker.backups.schedule.backup_tasks import main
+from services.backups.atomic_folder import AtomicFolderWriter
+from services.backup_schedule.backup_tasks import main
 
 prepare = AtomicFolderWriter._prepare_path
 

@@ -12,7 +12,7 @@ import typer
 from sqlalchemy import Engine, update
 lazy from click.testing import Result
 
-from services.caretaker.backups.checking import verify_backup
+from services.backups.checking import verify_backup
 from services.reporting.engine.database import (
     all_generations,
     generations,

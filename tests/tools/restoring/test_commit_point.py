@@ -12,8 +12,8 @@ import redis
 import typer
 
 from services.archive.store import SealedLog
-from services.caretaker.backups.checking import verify_backup
-from services.caretaker.backups.redis_state import PendingEvent
+from services.backups.checking import verify_backup
+from services.backups.redis_state import PendingEvent
 from services.door.evidence.store import FolderStore
 from services.tools.demo.sandbox import sandbox
 from services.tools.restoring.commit_point_commands import app as commit_point_commands

@@ -11,7 +11,7 @@ import pytest
 import redis
 
 from services.archive.restores import Restore, read_unannounced_restores
-from services.caretaker.backups.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
+from services.backups.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.live import Projector

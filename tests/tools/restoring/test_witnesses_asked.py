@@ -9,7 +9,7 @@ import httpx
 import pytest
 import redis
 
-from services.caretaker.backups.checking import verify_backup
+from services.backups.checking import verify_backup
 from services.tools.restoring.steps.witnesses import (
     EntriesLostError,
     WitnessesUnreachableError,

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from services.archive.signer import parse_checkpoint_signer
-from services.caretaker.backups.verified_log import KeyMismatchError
+from services.backups.verified_log import KeyMismatchError
 from services.common.installation.home_folder import CHECKPOINT_KEY, POLICY_FILE, PRIVATE
 from thidua.atomic_files import replacing, write_whole
 from thidua.errors import MalformedError

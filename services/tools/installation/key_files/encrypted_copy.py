@@ -20,7 +20,7 @@ lazy from pysequoia import (
     encrypt,  # the services import this module and never need it
 )
 
-from services.caretaker.backups.manifest import (
+from services.backups.manifest import (
     MANIFEST,
     InvalidBackupError,
     read_keys_manifest,

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from services.caretaker.backups.manifest import check_files, read_keys_manifest
-from services.caretaker.backups.verified_log import KeyMismatchError, LogToRestore
+from services.backups.manifest import check_files, read_keys_manifest
+from services.backups.verified_log import KeyMismatchError, LogToRestore
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.common.installation.suggestions import operator_command
@@ -19,7 +19,7 @@ from thidua.deciding.log_index import service_key_id, service_source
 from thidua.deciding.service_keys import find_service_kid
 from thidua.file_presence import exists
 from thidua.language import both, concat
-lazy from services.caretaker.backups.redis_state import RedisSnapshot
+lazy from services.backups.redis_state import RedisSnapshot
 lazy from thidua.signing import SigningKey
 lazy from thidua.tlog.notes import NoteKey, NoteSigner
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
-from services.caretaker.backups.manifest import SETTINGS_COPY
+from services.backups.manifest import SETTINGS_COPY
 from services.common.access.mode import (
     ACCESS_FILE,
     Mode,

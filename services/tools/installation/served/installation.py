@@ -15,7 +15,7 @@ from typing import Final
 
 import httpx
 
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_settings import BackupScheduleSettings
 from services.common.access.mode import ACCESS, read_mode
 from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.processes import PROCESSES

@@ -10,9 +10,9 @@ from typing import Annotated, Any
 
 import typer
 
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.off_machine import withdraw_confirmation
-from services.caretaker.backups.settings import BackupSettings
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.off_machine import withdraw_confirmation
+from services.backups.settings import BackupSettings
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.installation.choosing import enter_installation

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from services.archive.store import SealedLog
-from services.caretaker.backups.settings import BackupSettings
+from services.backups.settings import BackupSettings
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.settings import COMMIT_POINT_FOLDER
 from services.door.evidence.store import FolderStore, StoreDamagedError, copy_upload

@@ -11,10 +11,10 @@ from urllib.parse import quote, urlsplit
 
 import typer
 
-from services.caretaker.backups.destination import check_owner
-from services.caretaker.backups.mounts import find_mount
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.schedule.off_machine import check_other_disk, confirm_mount
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.off_machine import check_other_disk, confirm_mount
+from services.backups.destination import check_owner
+from services.backups.mounts import find_mount
 from services.common.installation.reaching import reach
 from services.tools.backing_up.folder_trial import TRIAL_SECONDS, try_folder
 from services.tools.backing_up.recorded_copies import carry_copies

@@ -7,9 +7,9 @@ from typing import Annotated
 
 import typer
 
-from services.caretaker.backups.create import check_folders_separate
-from services.caretaker.backups.destination import require_folder
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backups.create import check_folders_separate
+from services.backups.destination import require_folder
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.backing_up.recorded_copies import check_copy_place

@@ -26,7 +26,7 @@ from thidua.file_presence import exists, glob
 from thidua.operating_system import sync_folder
 from thidua.ownership import copy_owner
 from thidua.signing import Algorithm, SigningKey
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.common.installation.founding_record import GenesisRecord
 lazy from thidua.contracts import EventData
 lazy from thidua.deciding.registry import Key

@@ -12,7 +12,7 @@ from services.tools.keys.root_grants import RootGrants
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.language import both, concat, labelled
 from thidua.tlog.key_fingerprint import key_fingerprint
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.installation.protocol import Installation
 
 

@@ -12,7 +12,7 @@ from thidua.deciding.root_keys import is_root_key_name
 from thidua.deciding.state import registry_of
 from thidua.errors import RejectError
 from thidua.language import both
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from thidua.client.receipt_files import KeptReceipts
 lazy from thidua.deciding.registry import Key
 

@@ -16,8 +16,8 @@ from thidua.errors import RejectError
 from thidua.language import both
 from thidua.signing import ParsedJws, VerifyingKey
 from thidua.signing.base64url import encode_base64url
-lazy from services.caretaker.backups.redis_state import PendingEvent
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.redis_state import PendingEvent
+lazy from services.backups.verified_log import LogToRestore
 lazy from thidua.audit.authentic import Authenticity
 lazy from thidua.client.receipt_files import KeptReceipts
 lazy from thidua.client.receipts import SignedReceipt

@@ -10,8 +10,8 @@ from services.tools.restoring.putting_back.history import put_back
 from services.tools.restoring.putting_back.offline_judges import load_signers
 from services.tools.restoring.putting_back.removals import repeat_removals
 from thidua.client.receipt_files import KeptReceipts
-lazy from services.caretaker.backups.redis_state import PendingEvent
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.redis_state import PendingEvent
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.putting_back.arrivals import LostHistory
 lazy from services.tools.restoring.putting_back.history import PutBack
 lazy from services.tools.restoring.putting_back.removals import Removals

@@ -11,7 +11,7 @@ from services.tools.restoring.putting_back.offline_judges import OfflineJudges
 from thidua.audit.repair.citations import cited_position
 from thidua.contracts import SERVICES
 from thidua.log import read_entry
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.putting_back.answers import Answers
 lazy from services.tools.restoring.putting_back.arrivals import Arrival, LostHistory
 lazy from thidua.contracts import Event

@@ -10,7 +10,7 @@ from thidua.deciding.batch import BatchDecider, InboxItem, ReadItem, Signer, rea
 from thidua.deciding.log_index import Chain, Opened, ServiceState, id_key
 from thidua.deciding.state import touched
 from thidua.signing import SigningKey
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from thidua.contracts import Event
 lazy from thidua.contracts.envelope import Envelope
 lazy from thidua.deciding.batch import DecidedBatch

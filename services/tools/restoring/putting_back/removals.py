@@ -12,7 +12,7 @@ from thidua.contracts.recording import RecordingEnded
 from thidua.deciding.derived_events import derived_id
 from thidua.log import read_entry
 from thidua.refusals import Code
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.putting_back.history import PutBack
 lazy from thidua.contracts import Event, EventData
 lazy from thidua.deciding.batch import Signer

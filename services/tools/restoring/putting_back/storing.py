@@ -5,8 +5,8 @@ import sys
 from collections.abc import Awaitable, Callable
 from contextlib import redirect_stdout
 
-from services.caretaker.backups.redis_state import take_snapshot
-from services.caretaker.backups.verified_log import NotRestoredError
+from services.backups.redis_state import take_snapshot
+from services.backups.verified_log import NotRestoredError
 from services.tools.log_access import run_with_log
 from services.tools.restoring.steps.committed_log import (
     commit_entries,
@@ -16,8 +16,8 @@ from services.tools.restoring.steps.committed_log import (
 from services.tools.restoring.steps.redis_snapshot import restore_pending_events
 from services.tools.restoring.steps.restore_log import RedisContents, restore, running_services
 from thidua.contracts import SERVICES
-lazy from services.caretaker.backups.redis_state import RedisSnapshot
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.redis_state import RedisSnapshot
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.putting_back.ending import Ending
 lazy from thidua_server.redis_log.redis_log import RedisLog
 

@@ -6,10 +6,10 @@ from datetime import datetime
 from pathlib import Path
 from typing import Final
 
-from services.caretaker.backups.checking import verify_backup
-from services.caretaker.backups.create import CONFIGURATION
-from services.caretaker.backups.destination import log_identifier
-from services.caretaker.backups.manifest import InvalidBackupError
+from services.backups.checking import verify_backup
+from services.backups.create import CONFIGURATION
+from services.backups.destination import log_identifier
+from services.backups.manifest import InvalidBackupError
 from services.common.installation.exits import VERIFICATION_ERRORS
 from services.common.installation.home_folder import RECORD
 from services.tools.backing_up.backup_trust import BackupTrust, trust_backup
@@ -31,7 +31,7 @@ from thidua.errors import RejectError
 from thidua.language import both, concat, join
 from thidua.log import read_entry
 from thidua.tlog.log_keys import read_log_keys
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 
 _FAILURES: Final = (*DAMAGE, *VERIFICATION_ERRORS)

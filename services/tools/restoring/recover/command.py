@@ -12,7 +12,7 @@ from typing import Annotated, Final
 import typer
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.caretaker.backups.manifest import SETTINGS_COPY
+from services.backups.manifest import SETTINGS_COPY
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import RECORD

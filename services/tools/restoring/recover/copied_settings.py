@@ -5,7 +5,7 @@ from pathlib import Path
 
 import typer
 
-from services.caretaker.backups.manifest import SETTINGS_COPY
+from services.backups.manifest import SETTINGS_COPY
 from services.common.installation.exits import exit_on_error
 from services.tools.restoring.recover.keys_copy import open_keys
 from thidua.file_presence import is_file

@@ -14,16 +14,16 @@ from tempfile import mkdtemp
 from typing import NamedTuple
 
 from services.archive.restores import announced_positions, announced_restores
-from services.caretaker.backups.history import LogEnd
-from services.caretaker.backups.manifest import (
+from services.backups.history import LogEnd
+from services.backups.manifest import (
     ARCHIVE,
     MANIFEST,
     InvalidBackupError,
     Manifest,
     check_paths,
 )
-from services.caretaker.backups.redis_state import FILE as REDIS
-from services.caretaker.backups.redis_state import parse_snapshot
+from services.backups.redis_state import FILE as REDIS
+from services.backups.redis_state import parse_snapshot
 from services.tools.restoring.recover.remains import DAMAGE, Remains, salvage
 from services.tools.restoring.recover.sources import Source, read_checked
 from thidua.clock import parse_instant

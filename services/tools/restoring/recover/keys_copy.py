@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from services.caretaker.backups.added_files import list_own_files
-from services.caretaker.backups.manifest import (
+from services.backups.added_files import list_own_files
+from services.backups.manifest import (
     MANIFEST,
     SETTINGS_COPY,
     SUM,
     check_files,
     read_keys_manifest,
 )
-from services.caretaker.backups.verified_log import load_trust_policy
+from services.backups.verified_log import load_trust_policy
 from services.common.access.mode import read_mode, store_mode
 from services.common.installation.founding_record import ONLY_ON_THIS_MACHINE, GenesisRecord
 from services.common.installation.home_folder import PRIVATE, RECORD

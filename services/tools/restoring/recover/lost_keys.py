@@ -9,7 +9,7 @@ from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.errors import ThiduaError
 from thidua.log import read_entry
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from services.caretaker.backups.verified_log import LogToRestore, verify_for_restore
+from services.backups.verified_log import LogToRestore, verify_for_restore
 from services.common.installation.exits import VERIFICATION_ERRORS
 from services.common.installation.founding_record import GenesisRecord
 from services.notifications.backup import has_addresses

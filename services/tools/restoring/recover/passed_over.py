@@ -6,7 +6,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
-from services.caretaker.backups.manifest import check_files
+from services.backups.manifest import check_files
 from services.tools.restoring.recover.choice import read_backups
 from services.tools.restoring.recover.histories import (
     Backup,

@@ -8,13 +8,12 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from services.caretaker.backups.bucket_copy import BackupBucket
-from services.caretaker.backups.create import CONFIGURATION
-from services.caretaker.backups.manifest import MANIFEST, SETTINGS_COPY, SUM
-from services.caretaker.backups.retention import BackupName, oldest_first
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
-from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
-from services.caretaker.backups.vault_backup import read_vault_backup
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_settings import BackupScheduleSettings
+from services.backups.bucket_copy import BackupBucket
+from services.backups.create import CONFIGURATION
+from services.backups.manifest import MANIFEST, SETTINGS_COPY, SUM
+from services.backups.retention import BackupName, oldest_first
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.backing_up.backup_trust import BackupTrust, trust_commit_point
@@ -49,6 +48,7 @@ from services.tools.restoring.recover.sources import (
     private_download_folder,
 )
 from services.tools.restoring.steps.committed_log import configured_commit_point
+from services.vault.backup import read_vault_backup
 from thidua.cli.answers import note
 from thidua.clock import WallClock
 from thidua.errors import RejectError
@@ -56,7 +56,7 @@ from thidua.file_presence import exists, is_dir, is_file, may_exist
 from thidua.language import both, concat
 from thidua_server.service.bucket import BucketUnavailableError
 from thidua_server.service.place_errors import PlaceUnavailableError
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.installation.protocol import BackupFolders
 lazy from services.tools.restoring.recover.findings import Findings
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy

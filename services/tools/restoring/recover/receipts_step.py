@@ -15,7 +15,7 @@ from thidua.cli.terminal import echo, localised
 from thidua.clock import WallClock
 from thidua.errors import RejectError
 from thidua.language import both, concat
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.installation.protocol import Installation
 lazy from services.tools.restoring.recover.consent import Consent
 lazy from services.tools.restoring.recover.next_steps import Outcome

@@ -8,10 +8,10 @@ from pathlib import Path
 from tempfile import mkdtemp
 from typing import Final
 
-from services.caretaker.backups.manifest import ARCHIVE, MAX_FILE_BYTES, Manifest, check_paths
-from services.caretaker.backups.redis_state import FILE as REDIS
-from services.caretaker.backups.redis_state import parse_snapshot
-from services.caretaker.backups.verified_log import check_merkle_tree
+from services.backups.manifest import ARCHIVE, MAX_FILE_BYTES, Manifest, check_paths
+from services.backups.redis_state import FILE as REDIS
+from services.backups.redis_state import parse_snapshot
+from services.backups.verified_log import check_merkle_tree
 from services.tools.restoring.recover.sources import Source, read_checked
 from thidua.clock import parse_instant
 from thidua.log import EntryError, read_entry

@@ -8,9 +8,9 @@ from datetime import datetime
 from pathlib import Path
 from typing import Final, Protocol
 
-from services.caretaker.backups.added_files import is_added
-from services.caretaker.backups.create import CONFIGURATION
-from services.caretaker.backups.manifest import (
+from services.backups.added_files import is_added
+from services.backups.create import CONFIGURATION
+from services.backups.manifest import (
     ARCHIVE,
     MANIFEST,
     MAX_FILE_BYTES,
@@ -19,18 +19,18 @@ from services.caretaker.backups.manifest import (
     ManifestFile,
     read_manifest,
 )
-from services.caretaker.backups.redis_state import FILE as REDIS
-from services.caretaker.backups.retention import BackupName
-from services.caretaker.backups.vault_backup import FILE as VAULT_FILE
+from services.backups.redis_state import FILE as REDIS
+from services.backups.retention import BackupName
 from services.common.installation.home_folder import RECORD
 from services.tools.installation.place_layout import SCHEDULED
+from services.vault.backup import FILE as VAULT_FILE
 from thidua.clock import LOCAL
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, read_inside
-lazy from services.caretaker.backups.bucket_copy import BackupBucket
+lazy from services.backups.bucket_copy import BackupBucket
 
 _PARTS: Final = (MANIFEST, REDIS, f"{ARCHIVE}/{CHECKPOINT}", f"{CONFIGURATION}/{RECORD}")
 

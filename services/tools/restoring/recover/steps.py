@@ -10,12 +10,11 @@ from typing import Any
 
 from sqlalchemy import make_url
 
-from services.caretaker.backups.settings import BackupSettings
+from services.backups.settings import BackupSettings
 from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.installation.scratch import folder_for_keys
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE
 from services.common.installation.suggestions import FOLDER
-from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
 from services.tools.installation.protocol import Installation
 from services.tools.installation.provisioning.secrets_folder import FOUNDING
@@ -41,13 +40,14 @@ from services.tools.restoring.steps.backup_restore import format_contents, run_r
 from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, chown_to_folder_owner
 from services.tools.restoring.steps.restored_access import is_known_to_be_closed
 from services.tools.restoring.steps.unfinished_restore import unfinished_position
-from services.tools.restoring.steps.vault_restore import restore_vault
+from services.vault.restore import restore_vault
+from services.vault.store import VaultInUseError
 from thidua.atomic_files import write_whole
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, ThiduaError
 from thidua.file_presence import exists
 from thidua.language import both, concat, join
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.recover.keys_copy import KeysCopy
 lazy from services.tools.restoring.recover.plan import Plan
 

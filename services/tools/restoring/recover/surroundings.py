@@ -4,15 +4,15 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from services.caretaker.backups.destination import is_confirmed, log_identifier
-from services.caretaker.backups.schedule.backup_rules import keys_copy_warning
-from services.caretaker.backups.schedule.backup_state import Copies
-from services.caretaker.backups.schedule.copy_records import read_copies
-from services.caretaker.backups.schedule.off_machine import (
+from services.backup_schedule.backup_rules import keys_copy_warning
+from services.backup_schedule.backup_state import Copies
+from services.backup_schedule.copy_records import read_copies
+from services.backup_schedule.off_machine import (
     SameDiskError,
     check_other_disk,
     resume_confirmation,
 )
+from services.backups.destination import is_confirmed, log_identifier
 from services.common.access.mode import read_mode
 from services.common.installation.key_digests import key_digests
 from services.common.installation.reaching import FolderSilentError, reach

@@ -8,8 +8,7 @@ from pathlib import Path
 from typing import Final
 
 from services.archive import sealed_state
-from services.caretaker.backups.create import SUBSCRIPTIONS
-from services.caretaker.backups.vault_backup import read_vault_backup
+from services.backups.create import SUBSCRIPTIONS
 from services.caretaker.health.damage import Damage
 from services.notifications.backup import Subscriptions
 from services.notifications.store import FILE as NOTIFICATIONS_FILE
@@ -21,7 +20,8 @@ from services.tools.installation.stores import (
     read_scheduled,
 )
 from services.tools.restoring.steps.restore_files import restore_subscriptions
-from services.tools.restoring.steps.vault_restore import restore_vault
+from services.vault.backup import read_vault_backup
+from services.vault.restore import restore_vault
 from thidua.errors import ThiduaError
 from thidua.file_presence import exists, glob
 from thidua.language import both

@@ -6,7 +6,7 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from services.caretaker.backups.manifest import (
+from services.backups.manifest import (
     KeysManifest,
     Manifest,
     read_keys_manifest,

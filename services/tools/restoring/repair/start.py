@@ -4,7 +4,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Final
 
-from services.caretaker.backups.destination import WrongFolderError, require_folder
+from services.backups.destination import WrongFolderError, require_folder
 from services.caretaker.health.damage import DAMAGED, WARNINGS_FILE
 from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError

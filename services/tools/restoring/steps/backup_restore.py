@@ -12,12 +12,12 @@ from typing import Any
 
 from services.archive.signer import check_stored_notes, countersign_archive
 from services.archive.store import PUBLIC
-from services.caretaker.backups.checking import verify_backup
-from services.caretaker.backups.create import LATER_ENTRIES_COMMITTED
-from services.caretaker.backups.evidence_copy import EVIDENCE
-from services.caretaker.backups.redis_state import RedisSnapshot
-from services.caretaker.backups.settings import BackupSettings
-from services.caretaker.backups.verified_log import LogToRestore, NotRestoredError
+from services.backups.checking import verify_backup
+from services.backups.create import LATER_ENTRIES_COMMITTED
+from services.backups.evidence_copy import EVIDENCE
+from services.backups.redis_state import RedisSnapshot
+from services.backups.settings import BackupSettings
+from services.backups.verified_log import LogToRestore, NotRestoredError
 from services.common.access.mode import LABELS, OPEN_UNDER_COMPOSE, Mode, ModeDecision, store_mode
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.common.installation.redis_connection import ANSWER_SECONDS
@@ -100,7 +100,7 @@ from thidua.tlog.tiles import TileFolder
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.stream_reader import new_client, wait_for_redis
-lazy from services.caretaker.backups.manifest import Manifest
+lazy from services.backups.manifest import Manifest
 lazy from thidua.tlog.notes import NoteSigner
 
 _OPENING = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"

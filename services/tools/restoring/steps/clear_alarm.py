@@ -7,7 +7,7 @@ The operator must give a reason, and the cause of the alarm must have been fixed
 from typing import Final
 
 from services.archive.gatekeeper import compare_log_with_archive
-from services.caretaker.backups.verified_log import final_checkpoint
+from services.backups.verified_log import final_checkpoint
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
 from thidua.language import both, message_of

@@ -12,7 +12,7 @@ from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointEr
 from thidua_server.service.committing_log import CommittingLog
 from thidua_server.service.settings import Settings
 from thidua_server.service.whole_log import SealedFolder
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from thidua_server.redis_log.redis_log import RedisLog
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Final
 
 from services.archive.store import PUBLIC
-from services.caretaker.backups.evidence_copy import EVIDENCE, evidence_recorded_as_stored
+from services.backups.evidence_copy import EVIDENCE, evidence_recorded_as_stored
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import (
     FileUsageRecord,
@@ -31,8 +31,8 @@ from thidua.tlog.notes import NoteSigner, unsigned
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, kept_path
 from thidua.tlog.writing import TileWriter
 from thidua_server.service.object_store import StoreAddress
-lazy from services.caretaker.backups.redis_state import RedisSnapshot
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.redis_state import RedisSnapshot
+lazy from services.backups.verified_log import LogToRestore
 lazy from thidua_server.service.commit_point import CommitPoint
 
 _ENTRIES_PER_WRITE: Final = 4 * WIDTH

@@ -4,8 +4,8 @@ import shutil
 from pathlib import Path
 
 from services.archive.store import PUBLIC
-from services.caretaker.backups.redis_state import PendingEvent, RedisSnapshot
-from services.caretaker.backups.verified_log import (
+from services.backups.redis_state import PendingEvent, RedisSnapshot
+from services.backups.verified_log import (
     LogToRestore,
     NotRestoredError,
     verify_for_restore,

@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from services.caretaker.backups.history import History, LogEnd
-from services.caretaker.backups.manifest import Manifest, check_files, read_manifest
-from services.caretaker.backups.marker import read_backup_marker
-from services.caretaker.backups.retention import parse_backup_names
+from services.backups.history import History, LogEnd
+from services.backups.manifest import Manifest, check_files, read_manifest
+from services.backups.marker import read_backup_marker
+from services.backups.retention import parse_backup_names
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import Any
 
-from services.caretaker.backups.redis_state import RedisSnapshot, StreamEntry
+from services.backups.redis_state import RedisSnapshot, StreamEntry
 from thidua.log.names import parse_stream_id
 lazy from thidua_server.redis_log.redis_log import RedisLog
 

@@ -8,7 +8,7 @@ from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
 
-from services.caretaker.backups.verified_log import (
+from services.backups.verified_log import (
     LogToRestore,
     load_trust_policy,
     verify_for_restore,

@@ -16,11 +16,11 @@ from sqlalchemy import Engine, inspect
 
 from services.archive.restores import FILE as RESTORES
 from services.archive.store import PUBLIC
-from services.caretaker.backups.added_files import list_own_files
-from services.caretaker.backups.checking import read_log_page
-from services.caretaker.backups.create import SUBSCRIPTIONS
-from services.caretaker.backups.evidence_copy import EVIDENCE
-from services.caretaker.backups.manifest import InvalidBackupError
+from services.backups.added_files import list_own_files
+from services.backups.checking import read_log_page
+from services.backups.create import SUBSCRIPTIONS
+from services.backups.evidence_copy import EVIDENCE
+from services.backups.manifest import InvalidBackupError
 from services.common.installation.door_key_files import FORMER_KEYS
 from services.common.installation.home_folder import PRIVATE, RECORD
 from services.common.installation.retired_secrets import RETIRED_FILE
@@ -35,7 +35,7 @@ from thidua.atomic_files import replacing, sync_folders
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir
 from thidua.language import both, concat, english
-lazy from services.caretaker.backups.verified_log import LogToRestore
+lazy from services.backups.verified_log import LogToRestore
 lazy from thidua_server.redis_log.redis_log import RedisLog
 
 PUBLIC_FILE_MODE: Final = 0o644

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.caretaker.backups.verified_log import LogToRestore, NotRestoredError
+from services.backups.verified_log import LogToRestore, NotRestoredError
 from thidua.contracts import SERVICES
 from thidua.contracts.base import Reason
 from thidua.language import concat

@@ -5,9 +5,9 @@ from typing import Final
 
 from dotenv import dotenv_values
 
-from services.caretaker.backups.added_files import list_own_files
-from services.caretaker.backups.create import CONFIGURATION
-from services.caretaker.backups.manifest import read_manifest
+from services.backups.added_files import list_own_files
+from services.backups.create import CONFIGURATION
+from services.backups.manifest import read_manifest
 from services.common.access.mode import ACCESS, Mode, ModeDecision, decide_mode, read_mode
 from thidua.language import both
 

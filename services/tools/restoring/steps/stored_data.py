@@ -8,8 +8,8 @@ from typing import Final
 
 from sqlalchemy import MetaData
 
-from services.caretaker.backups.destination import DISCARDED
-from services.caretaker.backups.settings import BackupSettings
+from services.backups.destination import DISCARDED
+from services.backups.settings import BackupSettings
 from services.common.installation.home_folder import POLICY_FILE, RECORD
 from services.common.installation.retired_secrets import RETIRED_FILE
 from thidua.clock import WallClock

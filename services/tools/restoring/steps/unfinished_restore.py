@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Final
 
 from services.archive.store import PUBLIC
-from services.caretaker.backups.verified_log import NotRestoredError
+from services.backups.verified_log import NotRestoredError
 from services.common.installation.recovery_mark import (
     RECOVERY_MARK,
     RecoveryMark,
@@ -23,7 +23,7 @@ from thidua.file_presence import exists
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, read_inside
-lazy from services.caretaker.backups.settings import BackupSettings
+lazy from services.backups.settings import BackupSettings
 lazy from thidua_server.redis_log.redis_log import RedisLog
 
 MARK: Final = "unfinished-restore.json"

@@ -15,9 +15,9 @@ from urllib.parse import urlsplit
 import httpx
 import typer
 
-from services.caretaker.backups.schedule.only_here_watch import ask_for_second_place
+from services.backup_schedule.only_here_watch import ask_for_second_place
+from services.backups.backup_report import NO_SECOND_PLACE
 from services.caretaker.health.assessment import HealthSnapshot, setting_problems
-from services.caretaker.health.backup_report import NO_SECOND_PLACE
 from services.caretaker.health.damage import DamagedDataError
 from services.caretaker.health.entry_points import SITE_NAME
 from services.caretaker.health.polling import CARETAKER_STATUS, CARETAKER_STATUS_PATH, parse_metrics

@@ -8,10 +8,10 @@ lazy import httpx
 lazy from fastapi import FastAPI
 lazy from sqlalchemy import Engine
 
-from services.common.vault import Vault
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.rebuild import rebuild
+from services.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row
 from tests.portal.support.sites import site_on
 from tests.support.empty_read_models import start_projector

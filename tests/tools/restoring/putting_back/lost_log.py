@@ -1,6 +1,6 @@
 """A log in memory whose end is lost, and the recovery of it from its offices' files."""
 
-from services.caretaker.backups.verified_log import LogToRestore
+from services.backups.verified_log import LogToRestore
 from services.tools.restoring.putting_back.description import describe_ending
 from services.tools.restoring.putting_back.ending import Collected, plan_ending
 from tests.audit.dishonest import ORIGIN, payload

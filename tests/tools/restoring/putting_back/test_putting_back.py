@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.caretaker.backups.redis_state import PendingEvent
+from services.backups.redis_state import PendingEvent
 from services.tools.restoring.putting_back.answers import UnknownOfficeError
 from services.tools.restoring.putting_back.arrivals import StopTooEarlyError
 from services.tools.restoring.putting_back.history import Obstacle

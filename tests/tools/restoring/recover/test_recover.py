@@ -16,9 +16,9 @@ from types import SimpleNamespace
 import pytest
 
 from services.archive.store import SealedLog
-from services.caretaker.backups.bucket_copy import BackupBucket
-from services.caretaker.backups.manifest import checksum_file_content, read_manifest
-from services.caretaker.backups.retention import BackupName
+from services.backups.bucket_copy import BackupBucket
+from services.backups.manifest import checksum_file_content, read_manifest
+from services.backups.retention import BackupName
 from services.common.access.mode import read_mode
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.backing_up.backup_trust import trust_commit_point

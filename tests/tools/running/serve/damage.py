@@ -19,8 +19,8 @@ from typer.testing import CliRunner
 
 from services.caretaker.health.damage import damage_warnings
 from services.common.installation.suggestions import Installation
-from services.common.vault import Vault
 from services.reporting.engine.database import sqlite_url
+from services.vault.store import Vault
 from tests.audit.persons import row
 from tests.door.evidence.signed_files import signed
 from tests.support.clock import LAST_YEAR

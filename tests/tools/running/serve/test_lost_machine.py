@@ -12,8 +12,8 @@ from contextlib import closing, contextmanager, suppress
 import psutil
 import pytest
 
-from services.caretaker.backups.bucket_copy import BackupBucket
-from services.caretaker.backups.schedule.backup_folder import BackupFolder
+from services.backup_schedule.backup_folder import BackupFolder
+from services.backups.bucket_copy import BackupBucket
 from services.tools.installation.served.data_folder import DataFolder
 from services.tools.installation.served.settings import service_environment
 from tests.bench.baseline import Baseline
@@ -41,8 +41,8 @@ app()
 """The real caretaker, without its two minutes' wait for the services."""
 PAUSING_TASK = """
 import os, signal, sys
-from services.caretaker.backups import create
-from services.caretaker.backups.schedule import backup_tasks
+from services.backups import create
+from services.backup_schedule import backup_tasks
 
 copy = create.copy_archive_files
 
@@ -56,7 +56,7 @@ sys.exit(backup_tasks.main())
 """
 """The real task, which stops in the middle of an extra backup. That moment is too short to catch from outside."""
 PAUSING_CARETAKER = f"""
-from services.caretaker.backups.schedule import task_process
+from services.backup_schedule import task_process
 
 task_process.TASK_COMMAND = {(sys.executable, "-c", PAUSING_TASK)!r}
 {QUICK_CARETAKER}

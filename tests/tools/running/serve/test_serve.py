@@ -13,7 +13,7 @@ import httpx
 import pytest
 import redis
 
-from services.caretaker.backups.manifest import read_manifest
+from services.backups.manifest import read_manifest
 from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
 from tests.support.languages import assert_only

@@ -1,0 +1,1 @@
+"""``thidua vault``: the operator's commands on the vault of personal data."""

@@ -1,0 +1,1 @@
+"""The vault of personal data: its store, its backups and their restoring."""
