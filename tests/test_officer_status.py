@@ -26,8 +26,8 @@ READERS = {
     # The audit of a tie-break, which repeats such a rule
     "services/tools/auditing/equal_totals.py",
     # The read model that stores the statuses, and its rows as the API lists them
-    "services/reporting/projections/officers/officers.py",
-    "services/reporting/queries/officers/seats.py",
+    "services/reporting/read_models/officers/officers.py",
+    "services/reporting/read_models/officers/seats.py",
 }
 
 

@@ -16,12 +16,12 @@ from services.archive.outgoing import OutgoingEvent, outgoing_event
 from services.archive.pending_takedowns import PendingTakedowns
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.engine.withholding import TextMask, load_mask
-from services.reporting.projections.keys.invitations import invitations
-from services.reporting.projections.keys.keys import keys
-from services.reporting.projections.registry.units import clusters, units
-from services.reporting.projections.takedowns import withheld_positions
-from services.reporting.queries.registry.members import list_cluster_members
-from services.reporting.queries.year.audiences import list_audience
+from services.reporting.read_models.keys.invitations import invitations
+from services.reporting.read_models.keys.keys import keys
+from services.reporting.read_models.registry.members import list_cluster_members
+from services.reporting.read_models.registry.units import clusters, units
+from services.reporting.read_models.takedowns import withheld_positions
+from services.reporting.read_models.year.audiences import list_audience
 from thidua.client.feed import FeedFilter, FeedPage, HistoryLostError
 from thidua.errors import RejectError, RetryError
 from thidua.log import read_entry

@@ -8,7 +8,7 @@ lazy from sqlalchemy import Engine
 from services.archive.gatekeeper import has_commit_point
 from services.reporting.engine.database import has_bookkeeping_tables
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
-from services.reporting.projections.log.entries import timeline
+from services.reporting.read_models.log.entries import timeline
 from thidua.log import EventLog, read_entry
 from thidua.signing import parse_jws
 from thidua_server.service.store_faults import StoreFault, fault_of

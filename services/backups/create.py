@@ -58,11 +58,11 @@ from services.notifications.backup import export_subscriptions
 from services.reporting.engine.database import all_generations, read_transaction
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.fingerprint import (
     fingerprints_of_snapshot,
     is_built_by_this_release,
 )
+from services.reporting.read_models.catalogue import ALL
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
 from thidua.file_presence import exists

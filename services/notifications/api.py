@@ -28,7 +28,7 @@ from services.notifications.outbox import enqueue
 from services.notifications.rules import code_of
 from services.notifications.smtp import is_address
 from services.notifications.store import addresses
-from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
 from thidua.clock import from_ms, local_day, to_ms
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape

@@ -8,9 +8,9 @@ from services.common.access.credentials import read_credentials
 from services.common.access.readers import AccessDenial, check_client_token
 from services.common.access.statements import check_request, check_statement
 from services.notifications.rules import code_of
-from services.reporting.projections.keys.keys import keys
-from services.reporting.projections.registry.units import authorities
-from services.reporting.queries.registry.unit_queries import units_ended_by
+from services.reporting.read_models.keys.keys import keys
+from services.reporting.read_models.registry.unit_queries import units_ended_by
+from services.reporting.read_models.registry.units import authorities
 from thidua.client.evidence import RequestStatement, heard
 from thidua.clock import local_day
 from thidua.deciding.registry import Key

@@ -2,14 +2,14 @@
 
 from datetime import date, datetime
 
-from services.reporting.projections.keys.keys import keys
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.year.cycles import Cycle, all_cycles, cycles
-from services.reporting.queries.registry.members import list_clusters_of_unit
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.year.audiences import list_active_members
+from services.reporting.read_models.keys.keys import keys
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.registry.members import list_clusters_of_unit
+from services.reporting.read_models.registry.organisations import read_cluster_terminology
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.year.audiences import list_active_members
+from services.reporting.read_models.year.cycles import Cycle, all_cycles, cycles
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import wire_names
 from thidua.contracts.recording import RecordingEnded, RecordingGranted

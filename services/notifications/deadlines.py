@@ -23,15 +23,15 @@ from services.notifications.letters import (
 from services.notifications.outbox import MailKind, enqueue, was_sent
 from services.notifications.rules import linked_task, task_link
 from services.notifications.store import Store, set_variable
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.queries.progress import REMINDER_PERIOD, PendingStep
-from services.reporting.queries.registry.members import read_registry
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.scoring.score_queries import list_cross_check_teams
-from services.reporting.queries.year.audiences import list_active_members
-from services.reporting.queries.year.board import read_progress_board
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.progress import REMINDER_PERIOD, PendingStep
+from services.reporting.read_models.registry.members import read_registry
+from services.reporting.read_models.registry.organisations import read_cluster_terminology
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.rulebook.rules import find_rulebook
+from services.reporting.read_models.scoring.score_queries import list_cross_check_teams
+from services.reporting.read_models.year.audiences import list_active_members
+from services.reporting.read_models.year.board import read_progress_board
 from thidua.clock import LOCAL, local_day
 from thidua.deciding.registry import Frame, heirs, members_since
 from thidua.words.codes import WORDS

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from services.reporting.projections.log.timeline import TimelineEntry, recorded_facts
+from services.reporting.read_models.log.timeline import TimelineEntry, recorded_facts
 from thidua.contracts import EventData, wire_names
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

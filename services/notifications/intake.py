@@ -33,7 +33,7 @@ from services.notifications.store import (
     set_variable,
 )
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.log.entries import timeline
+from services.reporting.read_models.log.entries import timeline
 from thidua.client.feed import FeedEvent, GapFiller, HistoryLostError
 from thidua.clock import to_ms
 from thidua.contracts import wire_names

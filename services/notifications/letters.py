@@ -10,7 +10,7 @@ from pydantic import BaseModel
 from services.notifications.rules import DESK, RECIPIENT, Kind, linked_action
 from services.notifications.smtp import single_line
 from thidua.text import display_date
-lazy from services.reporting.queries.progress import PendingStep
+lazy from services.reporting.read_models.progress import PendingStep
 
 MAX_ITEMS: Final = 15
 """The number of items listed under one heading; the rest are only counted."""

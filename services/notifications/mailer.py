@@ -12,8 +12,8 @@ from services.notifications.cluster_roles import running_cycles
 from services.notifications.deadlines import is_digest_due, still_owed, write_digests
 from services.notifications.news import ready_subjects, waiting_subjects, write_news
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.queries.registry.unit_queries import units_ended_by
+from services.reporting.read_models.log.entries import last_arrival_time
+from services.reporting.read_models.registry.unit_queries import units_ended_by
 from thidua.clock import local_day
 from thidua.deciding.registry import Frame
 lazy from services.archive.event_source import EventSource

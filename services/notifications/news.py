@@ -30,13 +30,13 @@ from services.notifications.rules import (
 from services.notifications.sentences import describe_event, with_own_figures
 from services.notifications.store import Store, mailed_events, notices
 from services.notifications.vacancies import take_new_requests
-from services.reporting.projections.log.timeline import TimelineEntry, timeline_entries_at_positions
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.registry.members import read_registry, read_year_dates
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.year.audiences import list_audience
+from services.reporting.read_models.log.timeline import TimelineEntry, timeline_entries_at_positions
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.registry.members import read_registry, read_year_dates
+from services.reporting.read_models.registry.organisations import read_cluster_terminology
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.year.audiences import list_audience
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.clock import local_day, parse_instant, to_ms
 from thidua.deciding.registry import heirs
 lazy from services.reporting.engine.snapshot import ReadSnapshot

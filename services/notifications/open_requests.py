@@ -4,16 +4,16 @@ from collections.abc import Callable
 from typing import Final
 
 from services.notifications.rules import linked_task
-from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.year.cycles import find_cycle, was_opened_by
-from services.reporting.queries.awards.progress_queries import read_award_progress
-from services.reporting.queries.scoring.score_queries import read_unit_scores
-from services.reporting.queries.year.board import read_progress_board
+from services.reporting.read_models.awards.progress_queries import read_award_progress
+from services.reporting.read_models.rulebook.rules import find_rulebook
+from services.reporting.read_models.scoring.score_queries import read_unit_scores
+from services.reporting.read_models.year.board import read_progress_board
+from services.reporting.read_models.year.cycles import find_cycle, was_opened_by
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 lazy from services.reporting.engine.snapshot import ReadSnapshot
-lazy from services.reporting.projections.log.timeline import TimelineEntry
+lazy from services.reporting.read_models.log.timeline import TimelineEntry
 
 
 def can_be_met(read: ReadSnapshot, link: str, entry: TimelineEntry, owner: str) -> bool:

@@ -5,35 +5,35 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.conference.conferences import list_conferences
-from services.reporting.projections.log.timeline import TimelineEntry, recorded_facts
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.rulebook.rules import (
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.awards.progress_queries import read_award_progress
+from services.reporting.read_models.commendations import list_commendations
+from services.reporting.read_models.conference.conferences import list_conferences
+from services.reporting.read_models.log.timeline import TimelineEntry, recorded_facts
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.officers.seat_sentences import describe_duty
+from services.reporting.read_models.officers.seats import read_seats
+from services.reporting.read_models.registry.organisations import read_cluster_terminology
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.rulebook.rules import (
     find_rulebook,
     is_registration_required,
     title_names,
 )
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.voting.outdated import find_annulment
-from services.reporting.projections.voting.ties import read_ties_by_ballot
-from services.reporting.projections.year.cycles import has_registered
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.awards.progress_queries import read_award_progress
-from services.reporting.queries.officers.seat_sentences import describe_duty
-from services.reporting.queries.officers.seats import read_seats
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.scoring.score_queries import list_adjustments, read_unit_scores
-from services.reporting.queries.voting.ballot_queries import (
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.score_queries import list_adjustments, read_unit_scores
+from services.reporting.read_models.voting.ballot_queries import (
     ballot_details,
     ballot_names,
     ballot_summaries,
 )
-from services.reporting.queries.voting.conclusion import (
+from services.reporting.read_models.voting.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
 )
+from services.reporting.read_models.voting.outdated import find_annulment
+from services.reporting.read_models.voting.ties import read_ties_by_ballot
+from services.reporting.read_models.year.cycles import has_registered
 from thidua.clock import parse_instant
 from thidua.contracts import EventData, wire_names
 from thidua.contracts import ballots as b

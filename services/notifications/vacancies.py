@@ -14,14 +14,14 @@ lazy from sqlalchemy import Connection
 from services.notifications.letters import HEADINGS, Item
 from services.notifications.rules import linked_action, task_link
 from services.notifications.store import get_variable, set_variable
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.queries.conference.standing import is_meeting_awaited
-from services.reporting.queries.officers.seat_sentences import describe_cause, describe_duty
-from services.reporting.queries.officers.seats import read_seats
-from services.reporting.queries.registry.members import read_year_dates
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.voting.ballot_queries import ballot_summaries
+from services.reporting.read_models.conference.standing import is_meeting_awaited
+from services.reporting.read_models.log.entries import snapshot_day
+from services.reporting.read_models.officers.seat_sentences import describe_cause, describe_duty
+from services.reporting.read_models.officers.seats import read_seats
+from services.reporting.read_models.registry.members import read_year_dates
+from services.reporting.read_models.registry.organisations import read_cluster_terminology
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.voting.ballot_queries import ballot_summaries
 from thidua.contracts import ballots as b
 from thidua.contracts.subject import parse_subject
 from thidua.words.codes import WORDS

@@ -7,12 +7,12 @@ from sqlalchemy.exc import SQLAlchemyError
 lazy from sqlalchemy import Engine
 
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
-from services.reporting.projections.keys.keys import (
+from services.reporting.read_models.keys.keys import (
     lacks_staff_key,
     list_authority_key_changes,
     list_server_side_keys,
 )
-from services.reporting.projections.log.parked import parked
+from services.reporting.read_models.log.parked import parked
 from thidua.clock import parse_instant
 from thidua_server.service.key_label import key_label
 from thidua_server.service.metrics import Figures, Metrics

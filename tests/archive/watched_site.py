@@ -14,8 +14,8 @@ from services.reporting.engine.database import (
     table_in_generation,
     write_transaction,
 )
-from services.reporting.projections.registry.units import authorities
 from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.read_models.registry.units import authorities
 from tests.deploy.healthy_system import HOST, WELL
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 

@@ -5,8 +5,8 @@ from tempfile import TemporaryFile
 
 import pytest
 
-from services.reporting.projections.log.entries import timeline
 from services.reporting.projector import fingerprint
+from services.reporting.read_models.log.entries import timeline
 from services.tools.demo.sandbox import JUDGES
 from services.units.domain.evidence import EventWithDocumentToSign
 from tests.support.paths import SEED

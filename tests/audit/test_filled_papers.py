@@ -17,7 +17,7 @@ from services.portal.papers.pages.catalogue import (
     build_document,
 )
 from services.portal.papers.pages.files import file_extensions, render_file
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.read_models.year.cycles import all_cycles
 from services.tools.auditing.rebuilding import PaperFinder
 from tests.audit.honest_logs import log_until
 from thidua.audit.paper_differences import side_by_side

@@ -14,9 +14,9 @@ import pytest
 lazy from click.testing import Result
 
 from services.reporting.engine.columns import METADATA
-from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.fingerprint import projection_versions
-from services.reporting.queries.spreadsheets import csv_cell
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.spreadsheets import csv_cell
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.minutes import format_minutes, generate_minutes

@@ -7,7 +7,7 @@ from collections import defaultdict
 from importlib import import_module
 from pathlib import Path
 
-from services.reporting.projections.catalogue import ALL
+from services.reporting.read_models.catalogue import ALL
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.declared import BY_WORD

@@ -4,7 +4,7 @@ from pathlib import Path
 
 lazy import pytest
 
-from services.reporting.projections.registry.units import UNITS
+from services.reporting.read_models.registry.units import UNITS
 from tests.audit.signed_log import signed_log
 from tests.faults.comparing import Year, difference, not_served, read_models
 from tests.faults.containers import LOG_APPEND, MULTI, place_of_cut

@@ -2,7 +2,7 @@
 
 from services.notifications.sentences import describe_event
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.read_models.log.timeline import timeline_entries
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, scores
 from thidua.contracts import units as u
 

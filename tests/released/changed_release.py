@@ -22,9 +22,9 @@ def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool 
 
 columns.define_table = changed
 from services.reporting.engine.projection import Projection  # noqa: E402 - after the change above
-from services.reporting.projections import catalogue  # noqa: E402 - after the change above
-from services.reporting.projections.log import timeline  # noqa: E402 - after the change above
-from services.reporting.projections.nominations import ELIGIBILITY  # noqa: E402 - after the change above
+from services.reporting.read_models import catalogue  # noqa: E402 - after the change above
+from services.reporting.read_models.log import timeline  # noqa: E402 - after the change above
+from services.reporting.read_models.nominations import ELIGIBILITY  # noqa: E402 - after the change above
 from thidua.cli.app import main  # noqa: E402 - after the change above
 
 if CHANGE == "model-added":

@@ -1,8 +1,8 @@
 """The log of a story, and the contents of its read models."""
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.fingerprint import fingerprints_of_snapshot
+from services.reporting.read_models.catalogue import ALL
 from tests.reporting.entries import Entries
 from tests.support.empty_read_models import follow
 

@@ -8,7 +8,7 @@ from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.log_process import LogConnections
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.queries.reports.report_queries import submitted_reports
+from services.reporting.read_models.reports.report_queries import submitted_reports
 from tests.support.in_memory_streams import broker_with_entries, log_entry, year_before
 from thidua.log import Names
 

@@ -4,7 +4,7 @@ import pytest
 
 from services.reporting.engine.batch_snapshot import BatchSnapshot
 from services.reporting.engine.rows import BufferedRows
-from services.reporting.projections.officers.leadership import judge_versions
+from services.reporting.read_models.officers.leadership import judge_versions
 
 
 def test_it_has_the_position_of_the_entry_and_no_papers():

@@ -63,12 +63,12 @@ def test_the_list_of_direct_reads_only_shrinks():
 @pytest.mark.parametrize(
     "source",
     [
-        "from services.reporting.projections.reports.reports import reports",
-        "from services.reporting.projections.reports.reports import reports as rows",
-        "from services.reporting.queries.reports.report_queries import reports",
-        "from services.reporting.projections.reports import reports",
-        "import services.reporting.projections.reports.reports",
-        "def read():\n    from services.reporting.projections.reports.reports import reports",
+        "from services.reporting.read_models.reports.reports import reports",
+        "from services.reporting.read_models.reports.reports import reports as rows",
+        "from services.reporting.read_models.reports.report_queries import reports",
+        "from services.reporting.read_models.reports import reports",
+        "import services.reporting.read_models.reports.reports",
+        "def read():\n    from services.reporting.read_models.reports.reports import reports",
     ],
 )
 def test_a_table_is_found_however_it_is_imported(source):
@@ -76,6 +76,6 @@ def test_a_table_is_found_however_it_is_imported(source):
 
 
 def test_a_named_query_is_no_direct_read():
-    source = "from services.reporting.queries.reports.report_queries import find_report"
+    source = "from services.reporting.read_models.reports.report_queries import find_report"
 
     assert tables_within_reach(source) == set()

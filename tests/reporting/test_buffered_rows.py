@@ -5,8 +5,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from services.reporting.engine import rows as buffered
-from services.reporting.projections.log.parked import parked
 from services.reporting.projector.as_of import scratch_engine
+from services.reporting.read_models.log.parked import parked
 from tests.support.empty_read_models import start_projector
 
 REASONS = ("a", "b", "c")

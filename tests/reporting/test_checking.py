@@ -7,13 +7,13 @@ from services.archive.fingerprint_publishing import current_fingerprints_if_at_p
 from services.reporting.engine.database import generations, write_transaction
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.log.parked import parked
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.live import Projector
 from services.reporting.projector.temporary_rebuilds import (
     fingerprints_at_position,
     temporary_rebuild,
 )
+from services.reporting.read_models.log.parked import parked
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import founding
 from thidua.contracts import units as u

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from services.reporting.projections.catalogue import ALL
+from services.reporting.read_models.catalogue import ALL
 from tests.rules.mistakes.read_models import projected_entry
 from tests.rules.mistakes.years import EXTENDED, year_named
 from tests.rules.reference.installation import PLAN, MemoryRows

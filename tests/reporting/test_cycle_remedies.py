@@ -4,9 +4,9 @@ from datetime import date
 from decimal import Decimal
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.queries.reports.report_queries import list_reports
-from services.reporting.queries.scoring.score_queries import read_unit_scores
+from services.reporting.read_models.reports.report_queries import list_reports
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.score_queries import read_unit_scores
 from tests.reporting.entries import CYCLE, MINISTRY
 from tests.reporting.story_models import contents, log_of
 from tests.support.empty_read_models import follow

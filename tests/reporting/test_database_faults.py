@@ -8,8 +8,8 @@ from sqlalchemy import Connection, Engine, text
 from sqlalchemy.exc import DBAPIError
 
 from services.reporting.engine.database import open_engine, write_transaction
-from services.reporting.projections.log.timeline import TIMELINE
 from services.reporting.projector.live import DatabaseUnavailableError, Projector
+from services.reporting.read_models.log.timeline import TIMELINE
 from tests.support.waiting import wait_until
 from thidua_server.service.store_faults import StoreRefusedError
 lazy from tests.reporting.entries import Entries

@@ -14,14 +14,6 @@ from sqlalchemy import Engine, event, text
 
 from services.reporting.engine.database import FencedError, open_engine, write_transaction
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.log.parked import parked_entries
-from services.reporting.projections.log.timeline import (
-    TIMELINE,
-    count_entries_by_outcome,
-    find_timeline_entry,
-    recorded_event_types,
-    timeline_entries,
-)
 from services.reporting.projector.fingerprint import (
     FingerprintCache,
     FingerprintSnapshot,
@@ -32,6 +24,14 @@ from services.reporting.projector.live import (
     DatabaseUnavailableError,
     Projector,
     TooManySkippedEntriesError,
+)
+from services.reporting.read_models.log.parked import parked_entries
+from services.reporting.read_models.log.timeline import (
+    TIMELINE,
+    count_entries_by_outcome,
+    find_timeline_entry,
+    recorded_event_types,
+    timeline_entries,
 )
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import founding, year_2020

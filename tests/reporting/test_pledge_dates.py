@@ -3,9 +3,9 @@
 import pytest
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.log.corrections import earlier_publications
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.year.milestones import list_milestones
+from services.reporting.read_models.log.corrections import earlier_publications
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.year.milestones import list_milestones
 from tests.pledges import scenarios as pledges
 from tests.reporting.entries import CYCLE
 from tests.reporting.story_models import AT, log_of

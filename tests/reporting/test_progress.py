@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from services.reporting.queries.progress import CycleRecords, cycle_progress
-from services.reporting.queries.stages import cycle_stages
+from services.reporting.read_models.progress import CycleRecords, cycle_progress
+from services.reporting.read_models.stages import cycle_stages
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import Organisation, Period
 from thidua.contracts.rulebook import Deadlines

@@ -9,35 +9,35 @@ lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import create_bookkeeping_tables
 from services.reporting.engine.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
-from services.reporting.projections.conference.conferences import cluster_report, list_conferences
-from services.reporting.projections.keys.keys import all_keys
-from services.reporting.projections.log.refused import find_refused_event, refused_events
-from services.reporting.projections.log.timeline import find_timeline_entry, timeline_entries
-from services.reporting.projections.nominations import list_eligibility_results
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.rulebook.rules import (
+from services.reporting.projector.live import Projector
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.conference.conferences import cluster_report, list_conferences
+from services.reporting.read_models.dossier_queries import list_dossiers
+from services.reporting.read_models.keys.keys import all_keys
+from services.reporting.read_models.log.refused import find_refused_event, refused_events
+from services.reporting.read_models.log.timeline import find_timeline_entry, timeline_entries
+from services.reporting.read_models.nominations import list_eligibility_results
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.officers.seats import officers_by_year, read_officers
+from services.reporting.read_models.outcome import read_cycle_outcome
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.registry.members import list_cluster_members
+from services.reporting.read_models.registry.unit_queries import find_unit, get_name_lookup
+from services.reporting.read_models.reports.report_queries import list_reports
+from services.reporting.read_models.rulebook.rules import (
     find_general_regulation,
     find_rulebook,
     holidays,
 )
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.projector.live import Projector
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.dossier_queries import list_dossiers
-from services.reporting.queries.officers.seats import officers_by_year, read_officers
-from services.reporting.queries.outcome import read_cycle_outcome
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.registry.members import list_cluster_members
-from services.reporting.queries.registry.unit_queries import find_unit, get_name_lookup
-from services.reporting.queries.reports.report_queries import list_reports
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.score_queries import (
     list_evidence_files,
     read_unit_scores,
 )
-from services.reporting.queries.voting.ballot_queries import ballot_details, list_ballots
-from services.reporting.queries.year.board import read_progress_board
-from services.reporting.queries.year.milestones import list_milestones
+from services.reporting.read_models.voting.ballot_queries import ballot_details, list_ballots
+from services.reporting.read_models.year.board import read_progress_board
+from services.reporting.read_models.year.cycles import all_cycles
+from services.reporting.read_models.year.milestones import list_milestones
 from tests.reporting import secret_ballot
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries, unit
 from tests.reporting.year import CHAIR, FLAG, PRAISE, UNITS, founding, rulebook, spring, year_2020

@@ -8,10 +8,6 @@ lazy from sqlalchemy import Engine
 
 from services.reporting.engine.database import FencedError, all_generations, read_transaction
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
-from services.reporting.projections.catalogue import ALL
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.log.timeline import log_position_at_time
-from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projector.as_of import read_models_as_of, replay_excerpt
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.live import Projector
@@ -20,7 +16,11 @@ from services.reporting.projector.rebuild import (
     rebuild,
     roll_back_generation,
 )
-from services.reporting.queries.officers.seats import read_officers
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.log.timeline import log_position_at_time
+from services.reporting.read_models.officers.seats import read_officers
+from services.reporting.read_models.scoring.ranking import find_ranking
 from tests.reporting.entries import CYCLE, NEXT, Entries
 from tests.support.story import local
 from thidua.errors import LogCorruptError

@@ -6,11 +6,11 @@ from decimal import Decimal
 import pytest
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.registry.changed_names import changed_names
-from services.reporting.projections.rulebook.rules import cycle_regulation
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.pledge.target_results import reported_values
-from services.reporting.queries.year.board import read_progress_board
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.pledge.target_results import reported_values
+from services.reporting.read_models.registry.changed_names import changed_names
+from services.reporting.read_models.rulebook.rules import cycle_regulation
+from services.reporting.read_models.year.board import read_progress_board
 from tests.ballots import year_2020 as decided
 from tests.pledges import remedy_events as pledge_remedies
 from tests.pledges import scenarios as pledges

@@ -9,7 +9,7 @@ from services.reporting.engine.database import create_generation, drop_generatio
 from services.reporting.engine.search_tokens import parse_query
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projector.live import Projector
-from services.reporting.queries.log.search_queries import (
+from services.reporting.read_models.log.search_queries import (
     find_clusters,
     find_entries,
     find_units,

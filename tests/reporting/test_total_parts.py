@@ -4,7 +4,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.reporting.queries.scoring.total_parts import Line, unlisted_parts
+from services.reporting.read_models.scoring.total_parts import Line, unlisted_parts
 
 CAP = Decimal(5)
 

@@ -1,6 +1,6 @@
 """Correcting a finished year, and reading what is then marked as outdated."""
 
-from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.read_models.voting.outdated import outdated_results
 from tests.ballots.remedies.stories import read_models
 from tests.units.year_2020 import CYCLE, MINISTRY
 from thidua.contracts import units as u

@@ -6,8 +6,8 @@ from functools import cache
 
 import pytest
 
-from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.scoring.ranking import find_ranking, rulebook_of_ranking
+from services.reporting.read_models.classes import read_performance_classes
+from services.reporting.read_models.scoring.ranking import find_ranking, rulebook_of_ranking
 from tests.ballots.remedies.stories import read_models
 from tests.portal.support.story_pages import fetch
 from tests.rules import short_year

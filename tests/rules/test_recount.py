@@ -7,8 +7,8 @@ from functools import cache
 import pytest
 
 from services.ballots.queries import results_that_differ
-from services.reporting.projections.awards.awards import proposals
-from services.reporting.projections.voting.ballots import ballots
+from services.reporting.read_models.awards.awards import proposals
+from services.reporting.read_models.voting.ballots import ballots
 from tests.ballots.remedies.stories import read_models
 from tests.portal.support.story_pages import fetch
 from tests.rules import short_year

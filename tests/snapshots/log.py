@@ -16,7 +16,7 @@ from services.archive.store import Archive, SealedLog
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.site import add_site
 from services.reporting.engine.database import open_engine
-from services.reporting.queries.secret_ballots.secret_queries import find_secret_election
+from services.reporting.read_models.secret_ballots.secret_queries import find_secret_election
 from services.tools.demo.format import Line
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.demo.secret_ballots import SimulatedVotingClients

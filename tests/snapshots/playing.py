@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from services.reporting.projections.catalogue import ALL
+from services.reporting.read_models.catalogue import ALL
 from tests.snapshots.log import Log
 from tests.snapshots.masks import mask
 from tests.snapshots.queries import query_lines

@@ -7,34 +7,33 @@ from datetime import date, datetime
 from pydantic_core import to_jsonable_python
 
 from services.portal.papers.pages.catalogue import subject_labels
-from services.reporting.projections.conference.conferences import cluster_report
-from services.reporting.projections.evidence.signed_papers import list_signed_documents
-from services.reporting.projections.keys.invitations import find_invitations
-from services.reporting.projections.keys.keys import (
+from services.reporting.read_models.awards.statistics import award_counts, compare_years
+from services.reporting.read_models.awards.title_holders import current_title_holders
+from services.reporting.read_models.conference.conferences import cluster_report
+from services.reporting.read_models.dossier_queries import list_dossiers
+from services.reporting.read_models.evidence.signed_papers import list_signed_documents
+from services.reporting.read_models.keys.invitations import find_invitations
+from services.reporting.read_models.keys.keys import (
     list_authority_key_changes,
     list_server_side_keys,
 )
-from services.reporting.projections.log import corrections, timeline
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.pledge.target_names import target_names
-from services.reporting.projections.recording import offices, records
-from services.reporting.projections.registry.changed_names import changed_names
-from services.reporting.projections.registry.imported_awards import list_imported_awards
-from services.reporting.projections.reports.period_reports import list_period_reports
-from services.reporting.projections.rulebook import requirements
-from services.reporting.projections.scoring.ranking import find_ranking, ranking_versions
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.awards.statistics import award_counts, compare_years
-from services.reporting.queries.awards.title_holders import current_title_holders
-from services.reporting.queries.dossier_queries import list_dossiers
-from services.reporting.queries.recording.record_summary import record_summary
-from services.reporting.queries.registry.members import list_cluster_members, read_joining_days
-from services.reporting.queries.registry.unit_queries import unit_codes
-from services.reporting.queries.rulebook import issuers
-from services.reporting.queries.scoring.self_scores import read_self_scores
-from services.reporting.queries.voting.ballot_queries import ballot_names
-from services.reporting.queries.year.board import latest_result_position
+from services.reporting.read_models.log import corrections, timeline
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.pledge.target_names import target_names
+from services.reporting.read_models.recording import offices, records
+from services.reporting.read_models.recording.record_summary import record_summary
+from services.reporting.read_models.registry.changed_names import changed_names
+from services.reporting.read_models.registry.imported_awards import list_imported_awards
+from services.reporting.read_models.registry.members import list_cluster_members, read_joining_days
+from services.reporting.read_models.registry.unit_queries import unit_codes
+from services.reporting.read_models.reports.period_reports import list_period_reports
+from services.reporting.read_models.rulebook import issuers, requirements
+from services.reporting.read_models.scoring.ranking import find_ranking, ranking_versions
+from services.reporting.read_models.scoring.self_scores import read_self_scores
+from services.reporting.read_models.voting.ballot_queries import ballot_names
+from services.reporting.read_models.voting.outdated import outdated_results
+from services.reporting.read_models.year.board import latest_result_position
+from services.reporting.read_models.year.cycles import all_cycles
 from thidua.clock import LOCAL
 
 _HOSPITALS = "SYT/K1/2023"

@@ -21,9 +21,9 @@ from services.portal.papers.layout.provenance import Provenance
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.papers.pages.dossier import build_dossier
 from services.portal.papers.pages.files import file_extensions, render_file
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.authority_work import count_pending_authority_tasks
-from services.reporting.queries.open_data import table_csv
+from services.reporting.read_models.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.open_data import table_csv
+from services.reporting.read_models.year.cycles import all_cycles
 from tests.snapshots.masks import mask
 from tests.snapshots.texts import (
     json_text,

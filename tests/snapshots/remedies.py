@@ -4,7 +4,7 @@ from collections import defaultdict
 
 from services.reporting.engine.projected_entry import planned_entry, to_projected_entry
 from services.reporting.engine.projection import ProjectionPlan
-from services.reporting.projections.catalogue import ALL
+from services.reporting.read_models.catalogue import ALL
 from thidua.log.entry import read_entry
 
 _CHANGED_BY_EVERY_EVENT = {"chains", "item_events", "search_entries", "timeline"}

@@ -10,8 +10,8 @@ from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
 
 from services.portal.papers.layout.blocks import Annex, Heading, Table
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
-from services.reporting.projections.catalogue import ALL
-from services.reporting.queries.open_data import all_tables
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.open_data import all_tables
 from tests.snapshots.playing import play_years
 from tests.snapshots.staff_papers import staff_papers
 from tests.snapshots.steps import read_additions

@@ -9,7 +9,7 @@ from services.portal.papers.layout.provenance import Provenance
 from services.portal.papers.pages.files import render_files
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.read_models.year.cycles import all_cycles
 from services.tools.demo.shipped import SEED
 from tests.reporting.secret_ballot import counted, entries
 from tests.support.empty_read_models import start_projector

@@ -8,10 +8,10 @@ arrival. A scenario supplies the rest of the year: three units, their keys, a ru
 
 import pytest
 
-from services.reporting.queries.officers.seats import read_officers
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.reports.report_queries import submitted_reports
-from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.read_models.officers.seats import read_officers
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.reports.report_queries import submitted_reports
+from services.reporting.read_models.voting.ballot_queries import list_ballots
 from tests.system.running_year import CYCLE, NEXT_CYCLE, running_year
 from thidua.events import PledgeSigned, ReportSubmitted, VoteCast
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from services.reporting.engine.database import open_engine
-from services.reporting.queries.outcome import read_cycle_outcome
+from services.reporting.read_models.outcome import read_cycle_outcome
 from services.tools.demo.format import read_scenario
 from services.tools.demo.results import describe_outcome
 from services.tools.demo.sandbox import JUDGES, Sandbox

@@ -8,7 +8,7 @@ lazy from fastapi import FastAPI
 from services.common.access.openapi import declare_access_header
 from services.portal.core.rendering.errors import PROBLEM
 from services.reporting.engine.outdated_marks import OutdatedResult
-from services.reporting.projections.recording.records import Record
+from services.reporting.read_models.recording.records import Record
 
 
 class Answer[T](BaseModel):

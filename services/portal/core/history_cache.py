@@ -22,11 +22,11 @@ from services.reporting.engine.snapshot import (
     read_snapshot,
 )
 from services.reporting.engine.withholding import TextMask, load_mask
-from services.reporting.projections.log.timeline import log_position_at_time
-from services.reporting.projections.takedowns import withheld_positions
 from services.reporting.projector.as_of import project_excerpt, project_until_position
 from services.reporting.projector.fingerprint import FingerprintCache
-from services.reporting.queries.log.cluster_excerpt import read_cluster_excerpt
+from services.reporting.read_models.log.cluster_excerpt import read_cluster_excerpt
+from services.reporting.read_models.log.timeline import log_position_at_time
+from services.reporting.read_models.takedowns import withheld_positions
 from thidua.audit.log_position import MomentError, read_moment
 from thidua.errors import RejectError, RetryError
 lazy from services.archive.store import SealedLog

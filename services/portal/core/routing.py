@@ -13,11 +13,11 @@ from pydantic_core import to_jsonable_python
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering.errors import require_found
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.recording.records import read_paper_records
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.filed_papers import outdated_results_and_papers
-from services.reporting.queries.recording.record_summary import record_summary
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.log.entries import last_arrival_time
+from services.reporting.read_models.recording.record_summary import record_summary
+from services.reporting.read_models.recording.records import read_paper_records
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.clock import WallClock
 lazy from services.archive.store import SealedLog
 lazy from services.portal.core.history_cache import ReadModelProvider

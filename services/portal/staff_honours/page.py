@@ -46,7 +46,7 @@ from services.portal.staff_honours.sitting import (
 )
 from services.portal.staff_honours.staff_preview import STAFF, preview_of
 from services.portal.staff_honours.workbook import write_workbook
-from services.reporting.projections.registry.year_kinds import staff_year
+from services.reporting.read_models.registry.year_kinds import staff_year
 from thidua.clock import LOCAL, local_day
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u

@@ -42,11 +42,11 @@ from services.portal.staff_honours.reading import Reading, find_staff_tables, li
 from services.portal.staff_honours.salary_choice import choose_salary
 from services.portal.staff_honours.workbook import write_workbook
 from services.portal.staff_honours.year_decisions import YearDecisions, certified_titles
-from services.reporting.projections.log.corrections import item_events, recorded_item_key
-from services.reporting.projections.recording.offices import find_authority_office, find_office
-from services.reporting.projections.registry.letterheads import Letterhead, letterhead
-from services.reporting.projections.registry.year_kinds import staff_year
-from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.log.corrections import item_events, recorded_item_key
+from services.reporting.read_models.recording.offices import find_authority_office, find_office
+from services.reporting.read_models.registry.letterheads import Letterhead, letterhead
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.registry.year_kinds import staff_year
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts.topics.honours import MAX_DECISIONS

@@ -13,10 +13,10 @@ from services.reporting.engine.database import advance_position, open_engine, wr
 from services.reporting.engine.empty_tables import copy_empty_tables
 from services.reporting.engine.rows import BufferedRows, Row
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
-from services.reporting.projections.catalogue import ALL
-from services.reporting.projections.log.entries import timeline
 from services.reporting.projector.live import Projector
 from services.reporting.projector.rebuild import BATCH_SIZE, PageReader
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.log.entries import timeline
 from thidua.errors import LogCorruptError
 lazy from services.reporting.engine.projected_entry import ProjectedEntry
 lazy from services.reporting.engine.projection import Projection

@@ -19,7 +19,7 @@ from sqlalchemy import Engine, Table, select
 from services.reporting.engine.columns import LOG_DEPENDENT, canonical_json
 from services.reporting.engine.projection import Projection, ProjectionPlan
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
-from services.reporting.projections.catalogue import ALL
+from services.reporting.read_models.catalogue import ALL
 
 IDLE_TIME_RATIO: Final = 10
 """The ratio of idle time to working time for jobs that scan the whole log, which take longer as the log grows."""

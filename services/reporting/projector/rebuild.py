@@ -28,8 +28,8 @@ from services.reporting.engine.database import (
 from services.reporting.engine.projected_entry import UnprojectableError, read_batch
 from services.reporting.engine.projection import Projection, ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
-from services.reporting.projections.catalogue import ALL
-from services.reporting.projections.log.parked import park_entries, parked
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.log.parked import park_entries, parked
 from thidua.errors import LogCorruptError, StopError
 from thidua.language import both
 

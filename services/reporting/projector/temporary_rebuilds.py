@@ -26,13 +26,13 @@ from services.reporting.engine.projected_entry import (
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.catalogue import ALL
-from services.reporting.projections.log.parked import park_entries
 from services.reporting.projector.fingerprint import (
     RowDigests,
     fingerprints_of_snapshot,
     projection_versions,
 )
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.log.parked import park_entries
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import LogCorruptError, RejectError
 from thidua.log import Entry, read_entry

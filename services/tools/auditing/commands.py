@@ -17,8 +17,8 @@ lazy import asyncio
 import typer
 lazy from redis.exceptions import RedisError
 
-from services.reporting.projections.log.timeline import find_timeline_entry
 from services.reporting.projector.fingerprint import fingerprints_of_snapshot, projection_versions
+from services.reporting.read_models.log.timeline import find_timeline_entry
 from services.tools.auditing import output
 from services.tools.auditing.explaining import RESULTS, explain
 from services.tools.auditing.exporting import DEFAULT_FORMATS, export

@@ -2,13 +2,13 @@
 
 from typing import Final
 
-from services.reporting.projections.log.corrections import (
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.log.corrections import (
     recorded_item_key,
     replaces_earlier_event_of_same_type,
 )
-from services.reporting.projections.registry.changed_names import changed_names
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.queries.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.registry.changed_names import changed_names
+from services.reporting.read_models.voting.outdated import outdated_results
 from thidua.audit.internal_errors import UNEXPECTED_ERRORS
 from thidua.contracts import EventData, service_of
 from thidua.contracts import ballots as b

@@ -14,7 +14,7 @@ from services.portal.papers.pages.dossier import (
     build_dossier,
     render_cluster_wide_drafts,
 )
-from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.read_models.awards.award_queries import read_awards
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.papers import NoSuchDocumentError

@@ -16,8 +16,8 @@ from thidua.text import display_date
 from thidua.words.codes import WORDS
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 lazy from services.portal.papers.pages.filed_papers import FiledPapers
-lazy from services.reporting.projections.log.timeline import timeline_entries_at_positions
-lazy from services.reporting.projections.recording.records import Record, open_disputes
+lazy from services.reporting.read_models.log.timeline import timeline_entries_at_positions
+lazy from services.reporting.read_models.recording.records import Record, open_disputes
 lazy from services.tools.auditing.awarding import explain_award
 lazy from services.tools.auditing.balloting import explain_ballot
 lazy from services.tools.auditing.caveats import REPLAY_STOPPED, applies_to_result, review_log

@@ -16,10 +16,10 @@ from typing import Any, Final
 lazy from sqlalchemy import Table
 
 from services.reporting.engine.columns import DESCRIPTION_KEY, canonical_json
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.queries.current_tables import read_current_tables
-from services.reporting.queries.log.search_queries import published_rows
-from services.reporting.queries.open_data import (
+from services.reporting.read_models.current_tables import read_current_tables
+from services.reporting.read_models.log.entries import last_arrival_time
+from services.reporting.read_models.log.search_queries import published_rows
+from services.reporting.read_models.open_data import (
     CURRENT,
     all_tables,
     data_dictionary,

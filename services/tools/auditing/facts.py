@@ -6,7 +6,7 @@ from datetime import date
 from functools import cached_property
 from typing import NamedTuple, cast
 
-from services.reporting.projections.log.corrections import (
+from services.reporting.read_models.log.corrections import (
     TRACKED,
     recorded_item_key,
     replaces_earlier_event_of_same_type,

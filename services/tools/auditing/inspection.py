@@ -11,9 +11,9 @@ from services.portal.papers.layout.provenance import provenance_at_position
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
 from services.portal.papers.pages.filed_papers import FiledPapers
 from services.reporting.engine.withholding import TextMask
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.year.cycles import Cycle, all_cycles
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.log.timeline import timeline_entries_at_positions
+from services.reporting.read_models.year.cycles import Cycle, all_cycles
 from services.tools.auditing.blank_statements import StatementFinder
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import flag_outdated_results

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from services.reporting.engine.withholding import TextMask, load_mask
-from services.reporting.projections.log.parked import PARKED
-from services.reporting.projections.takedowns import TAKEDOWNS, withheld_positions
+from services.reporting.read_models.log.parked import PARKED
+from services.reporting.read_models.takedowns import TAKEDOWNS, withheld_positions
 from services.tools.auditing.replaying import replay_read_models
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 lazy from thidua.audit.verified_archive import HeldFolder

@@ -14,7 +14,7 @@ from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.layout.provenance import provenance_at_position
 from services.portal.papers.layout.word import to_word
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
-from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.read_models.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from thidua.errors import RejectError
 from thidua.language import both, concat, join

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from services.reporting.engine.columns import canonical_json
-from services.reporting.projections.catalogue import ALL
-from services.reporting.queries.open_data import CURRENT
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.open_data import CURRENT
 from services.tools.auditing.exporting import DICTIONARY, SUMS
 from thidua.clock import LOCAL, parse_instant
 from thidua.language import Language, both, concat, in_language, join

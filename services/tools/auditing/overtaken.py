@@ -6,9 +6,9 @@ from contextlib import suppress
 from datetime import date
 from typing import Final, NamedTuple
 
-from services.reporting.projections.commendations import list_commendations
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.awards.progress_queries import read_award_progress
+from services.reporting.read_models.commendations import list_commendations
 from services.tools.auditing.names import title_names
 from thidua.audit.inspection import Overtaken
 from thidua.clock import local_day

@@ -13,7 +13,7 @@ from services.portal.papers.layout.details import Details
 from services.portal.papers.layout.provenance import provenance_at_position
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
 from services.portal.papers.pages.files import render_files
-from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.read_models.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
 from thidua.errors import RejectError

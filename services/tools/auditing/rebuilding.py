@@ -13,7 +13,7 @@ from services.portal.papers.pages.catalogue import (
     build_document,
 )
 from services.portal.papers.pages.files import file_extensions, render_file
-from services.reporting.projections.year.cycles import Cycle, all_cycles
+from services.reporting.read_models.year.cycles import Cycle, all_cycles
 from services.tools.auditing.paper_blanks import BlankSearch
 from thidua.audit.inspection import RebuiltPaper
 from thidua.audit.paper_files import Content, read_content

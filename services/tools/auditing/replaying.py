@@ -9,8 +9,8 @@ lazy from sqlalchemy import Table
 
 from services.reporting.engine.columns import canonical_json
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
-from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.as_of import read_models_as_of
+from services.reporting.read_models.catalogue import ALL
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveUnreadableError

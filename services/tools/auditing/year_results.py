@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from typing import Final, NamedTuple
 
-from services.reporting.projections.log.corrections import recorded_item_key
+from services.reporting.read_models.log.corrections import recorded_item_key
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import explain_corrections
 from services.tools.auditing.explaining import set_ballot_conclusion, set_ranking_conclusion

@@ -13,7 +13,7 @@ from thidua.language import both, concat
 from thidua_server.service.settings import Settings
 lazy from services.reporting.engine.database import open_engine
 lazy from services.reporting.engine.snapshot import read_snapshot
-lazy from services.reporting.projections.log.parked import parked_entries
+lazy from services.reporting.read_models.log.parked import parked_entries
 
 
 class ReportingUnavailableError(RetryError):

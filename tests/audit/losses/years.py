@@ -7,7 +7,7 @@ from functools import cached_property
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projector.as_of import scratch_engine
 from services.reporting.projector.live import Projector
-from services.reporting.queries.secret_ballots.secret_queries import find_secret_election
+from services.reporting.read_models.secret_ballots.secret_queries import find_secret_election
 from services.tools.demo.secret_ballots import (
     SimulatedVotingClients,
     voting_questions_by_topic,

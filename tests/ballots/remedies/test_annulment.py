@@ -5,10 +5,10 @@ from datetime import date
 import pytest
 
 from services.pledges.domain import JUDGE as PLEDGES
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.filed_papers import outdated_results_and_papers
-from services.reporting.queries.officers.seats import read_officers
-from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.officers.seats import read_officers
+from services.reporting.read_models.voting.ballot_queries import list_ballots
 from services.units.domain import JUDGE as UNITS_JUDGE
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE

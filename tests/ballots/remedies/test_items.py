@@ -5,12 +5,12 @@ from datetime import date
 
 import pytest
 
-from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.conference.conferences import cluster_report, list_conferences
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.dossier_queries import list_dossiers
-from services.reporting.queries.officers.seats import read_officers
-from services.reporting.queries.voting.ballot_queries import ballot_details, list_nominations
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.commendations import list_commendations
+from services.reporting.read_models.conference.conferences import cluster_report, list_conferences
+from services.reporting.read_models.dossier_queries import list_dossiers
+from services.reporting.read_models.officers.seats import read_officers
+from services.reporting.read_models.voting.ballot_queries import ballot_details, list_nominations
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
 from tests.ballots.commendation_events import DECIDED, RESCUE, TURNED_DOWN

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from services.ballots.queries import commendation_titles
-from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.read_models.voting.ballot_queries import list_ballots
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
 from tests.ballots.commendation_events import DECIDED, RESCUE

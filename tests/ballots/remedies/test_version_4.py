@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.read_models.awards.award_queries import read_awards
 from tests.ballots import year_2020 as year
 from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.ballots.conference_2020 import judged_by

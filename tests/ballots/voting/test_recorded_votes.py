@@ -2,8 +2,8 @@
 
 import pytest
 
-from services.reporting.projections.conference.conferences import list_conferences
-from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.read_models.conference.conferences import list_conferences
+from services.reporting.read_models.voting.ballot_queries import list_ballots
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import CycleEvents, RecordedEvent

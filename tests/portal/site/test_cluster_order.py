@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.read_models.year.cycles import all_cycles
 from tests.portal.features.workspace.office import SET_UP, cluster_events, new_cluster
 from tests.portal.support.open_desk import AUTHORITY
 from tests.support.clock import LAST_YEAR

@@ -16,7 +16,7 @@ from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
 from services.portal.site import add_site
 from services.reporting.engine.database import open_engine, sqlite_url
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.queries.log.cluster_excerpt import read_cluster_excerpt
+from services.reporting.read_models.log.cluster_excerpt import read_cluster_excerpt
 from services.tools.demo.format import Line
 from tests.bench.long_history import history_scenario
 from tests.bench.province import AUTHORITY, play_province, unit_code

@@ -15,8 +15,8 @@ lazy from sqlalchemy import Engine
 
 from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.core.rendering.formatting import Formatter
-from services.reporting.projections.year.cycles import MILESTONES
-from services.reporting.queries.progress import STEPS
+from services.reporting.read_models.progress import STEPS
+from services.reporting.read_models.year.cycles import MILESTONES
 from tests.portal.site.crawler import crawled
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.queries.year.board import read_progress_board
+from services.reporting.read_models.year.board import read_progress_board
 from tests.portal.support.html import Page
 from tests.portal.support.sites import Visit, followed, site_on
 from tests.portal.support.story_sites import DAY, told

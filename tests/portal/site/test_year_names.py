@@ -17,7 +17,7 @@ from services.archive.store import SealedLog
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.staff_honours.documents import DOCUMENTS
 from services.reporting.engine.database import open_engine
-from services.reporting.projections.log.entries import timeline
+from services.reporting.read_models.log.entries import timeline
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
 from tests.notifications.service import Service

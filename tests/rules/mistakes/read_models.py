@@ -13,8 +13,8 @@ from services.reporting.engine.database import (
 from services.reporting.engine.projected_entry import ProjectedEntry
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
-from services.reporting.projections.catalogue import ALL
-from services.reporting.queries.outcome import read_cycle_outcome
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.outcome import read_cycle_outcome
 from thidua.clock import format_instant
 from thidua.contracts.contract import service_of
 from thidua.deciding.judge_versions import NEWEST

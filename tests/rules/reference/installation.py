@@ -17,12 +17,12 @@ from services.reporting.engine.projected_entry import ProjectedEntry
 from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.engine.rows import BufferedRows
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.catalogue import ALL
-from services.reporting.projections.recording.records import open_disputes
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.voting.ballots import ballots
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.recording.records import open_disputes
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.voting.ballots import ballots
+from services.reporting.read_models.voting.outdated import outdated_results
 from tests.rules.reference.model import Row
 from tests.support.story import local
 from tests.system.together import SERVICES, Together

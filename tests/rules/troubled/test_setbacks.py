@@ -7,7 +7,7 @@ meeting. The vote on the flag is annulled, and repeated at a second conference.
 
 import pytest
 
-from services.reporting.queries.outcome import read_cycle_outcome
+from services.reporting.read_models.outcome import read_cycle_outcome
 from tests.rules.troubled.written_years import mails_between, site_on, text
 
 YEARS = "/nam/SONGLAM/C3"

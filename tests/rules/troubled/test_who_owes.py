@@ -18,9 +18,9 @@ from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
 from services.notifications.deadlines import write_reminder
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.current_tables import REPORTS, read_current_tables
-from services.reporting.queries.year.board import read_progress_board
+from services.reporting.read_models.current_tables import REPORTS, read_current_tables
+from services.reporting.read_models.year.board import read_progress_board
+from services.reporting.read_models.year.cycles import all_cycles
 from tests.notifications.service import Service
 from tests.portal.features.workspace.office import SET_UP, day, new_cluster, scores, scoring_table
 from tests.portal.following.clerk import words

@@ -20,10 +20,10 @@ from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.pages.catalogue import available_documents, build_document
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.pledge.pledge_terms import Term
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.registry.unit_queries import all_units
-from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.pledge.pledge_terms import Term
+from services.reporting.read_models.registry.unit_queries import all_units
+from services.reporting.read_models.rulebook.issuers import awarding_bodies_by_title
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.duties import compute_task_list, format_task_list
 from services.tools.auditing.facts import collect_cycle_events

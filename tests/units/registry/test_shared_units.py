@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 
 from services.portal.core.rendering.formatting import Formatter
-from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.queries.registry.members import list_cluster_members
+from services.reporting.read_models.log.timeline import timeline_entries
+from services.reporting.read_models.registry.members import list_cluster_members
 from tests.ballots.remedies.stories import read_models
 from tests.support.story import told_once
 from tests.units import year_2020 as year

@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.projections.rulebook.rules import cycle_regulation
+from services.reporting.read_models.log.timeline import timeline_entries
+from services.reporting.read_models.rulebook.rules import cycle_regulation
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept
 from tests.units.scoring.years import AT, WHY, checked, close, read_models, regulation

@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.reporting.queries.scoring.score_queries import read_unit_scores
+from services.reporting.read_models.scoring.score_queries import read_unit_scores
 from services.units.domain.scoring.ranking import MAX_MEMBERS
 from tests.units import scenarios
 from tests.units import year_2020 as year

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from services.reporting.queries.year.board import read_progress_board
+from services.reporting.read_models.year.board import read_progress_board
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.scoring import explain_ranking

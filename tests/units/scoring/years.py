@@ -3,8 +3,8 @@
 from datetime import date, timedelta
 from decimal import Decimal
 
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.queries.scoring.score_queries import read_unit_scores
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.score_queries import read_unit_scores
 from services.units.queries import standings
 from tests.reporting.entries import Entries
 from tests.support.empty_read_models import snapshot_of

@@ -13,24 +13,24 @@ from services.portal.core.desk.resubmission import (
 from services.portal.core.field_names import event_field
 from services.portal.core.forms.criterion_sections import criterion_notes
 from services.reporting.engine.name_order import sorted_by_name
-from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.commendations import Commendation, list_commendations
-from services.reporting.projections.conference.conferences import conferences, list_conferences
-from services.reporting.projections.inspections import list_inspections
-from services.reporting.projections.log.timeline import (
+from services.reporting.read_models.classes import read_performance_classes
+from services.reporting.read_models.commendations import Commendation, list_commendations
+from services.reporting.read_models.conference.conferences import conferences, list_conferences
+from services.reporting.read_models.conference.standing import read_meeting_kinds
+from services.reporting.read_models.inspections import list_inspections
+from services.reporting.read_models.log.timeline import (
     TimelineEntry,
     find_timeline_entry,
     timeline_entries_by_hash,
 )
-from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.projections.registry.year_kinds import event_year_kinds
-from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.voting.ties import read_ties_by_ballot
-from services.reporting.queries.conference.standing import read_meeting_kinds
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.scoring.score_queries import find_protest, read_unit_scores
-from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.read_models.movement import list_good_practice_examples
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.registry.year_kinds import event_year_kinds
+from services.reporting.read_models.rulebook.rules import find_rulebook
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.score_queries import find_protest, read_unit_scores
+from services.reporting.read_models.voting.ballot_queries import list_ballots
+from services.reporting.read_models.voting.ties import read_ties_by_ballot
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c

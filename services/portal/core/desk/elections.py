@@ -1,7 +1,7 @@
 """Whether last year's conference has yet to elect a year's officers. Naming an officer cancels that election."""
 
-from services.reporting.queries.conference.standing import list_year_end_conferences
-from services.reporting.queries.voting.ballot_queries import awaited_repeats
+from services.reporting.read_models.conference.standing import list_year_end_conferences
+from services.reporting.read_models.voting.ballot_queries import awaited_repeats
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.ledger.ledger import Ledger
 lazy from services.reporting.engine.snapshot import ReadSnapshot

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator
 from datetime import date
 from typing import Final, NamedTuple
 
-from services.reporting.projections.log.timeline import signers_of_recorded_entries
+from services.reporting.read_models.log.timeline import signers_of_recorded_entries
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
 lazy from services.portal.core.ledger.ledger import Ledger, LiveLedger

@@ -2,9 +2,9 @@
 
 from typing import Any, Final
 
-from services.reporting.queries.reports.report_queries import find_report
-from services.reporting.queries.scoring.score_queries import find_self_score_sheet
-from services.reporting.queries.voting.ballot_queries import ballot_details, find_recorded_hands
+from services.reporting.read_models.reports.report_queries import find_report
+from services.reporting.read_models.scoring.score_queries import find_self_score_sheet
+from services.reporting.read_models.voting.ballot_queries import ballot_details, find_recorded_hands
 from thidua.contracts.ballots import HandsRecorded
 from thidua.contracts.units import ReportSubmittedV3, ScoreSheetSubmittedV3
 lazy from services.portal.core.desk.tasks import Task

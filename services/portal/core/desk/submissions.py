@@ -11,8 +11,8 @@ from services.portal.core.forms.event_fields import (
     document_kind,
 )
 from services.reporting.engine.name_order import name_key
-from services.reporting.projections.log.timeline import TimelineEntry, timeline_entries_at_positions
-from services.reporting.queries.reports.report_queries import (
+from services.reporting.read_models.log.timeline import TimelineEntry, timeline_entries_at_positions
+from services.reporting.read_models.reports.report_queries import (
     reports_of_all_periods,
 )
 from thidua.contracts import CONTRACTS, EventData

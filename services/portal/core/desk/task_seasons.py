@@ -4,7 +4,7 @@ from datetime import date
 from typing import Final, NamedTuple
 
 from services.portal.core.desk.elections import is_election_ahead
-from services.reporting.queries.seasons import Seasons, conference_season, read_seasons
+from services.reporting.read_models.seasons import Seasons, conference_season, read_seasons
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import ballots as b

@@ -8,9 +8,9 @@ from typing import Any, Final, NamedTuple
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import COMMITMENTS
 from services.portal.core.forms.thresholds import format_proportion
-from services.reporting.projections.pledge.target_names import target_names
-from services.reporting.projections.registry.year_kinds import YEAR_FIELDS, event_year_kinds
-from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.read_models.pledge.target_names import target_names
+from services.reporting.read_models.registry.year_kinds import YEAR_FIELDS, event_year_kinds
+from services.reporting.read_models.rulebook.rules import find_rulebook
 from thidua.contracts.declared import ABOUT
 from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, UnitRegisteredV2
 from thidua.words.codes import WORDS

@@ -19,7 +19,7 @@ from typing import (
 from pydantic import AwareDatetime
 lazy from pydantic.fields import FieldInfo
 
-from services.reporting.projections.registry.year_kinds import YEAR_FIELDS
+from services.reporting.read_models.registry.year_kinds import YEAR_FIELDS
 from thidua.contracts import base
 from thidua.contracts.envelope import EventHash
 from thidua.words.fields import FieldWords, field_words

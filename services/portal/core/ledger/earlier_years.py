@@ -14,7 +14,7 @@ from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import Folded, touched
 from thidua.log.entry import read_entry
 lazy from services.reporting.engine.withholding import TextMask
-lazy from services.reporting.queries.log.subject_index import SubjectIndex
+lazy from services.reporting.read_models.log.subject_index import SubjectIndex
 lazy from thidua.contracts import Event
 lazy from thidua.deciding import Judge
 lazy from thidua.tlog.tiles import TileFolder

@@ -22,7 +22,7 @@ from services.portal.core.sealed_entries import read_archived_entry_bytes
 from services.reporting.engine.name_order import sorted_by_name
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.engine.withholding import TextMask, load_mask
-from services.reporting.queries.log.subject_index import subject_index
+from services.reporting.read_models.log.subject_index import subject_index
 from services.units import queries as units
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms

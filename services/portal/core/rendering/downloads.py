@@ -10,7 +10,7 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.core.rendering.formatting import NOTHING
 lazy from services.portal.core.rendering.fragments import Fragment
-lazy from services.reporting.queries.spreadsheets import Cell
+lazy from services.reporting.read_models.spreadsheets import Cell
 
 
 class FileTable(NamedTuple):

@@ -18,9 +18,9 @@ from services.portal.core.rendering.fragments import (
 )
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.core.rendering.formatting import Formatter
-lazy from services.reporting.projections.log.timeline import TimelineEntry
-lazy from services.reporting.projections.recording.records import Record
-lazy from services.reporting.queries.awards.award_queries import Award
+lazy from services.reporting.read_models.awards.award_queries import Award
+lazy from services.reporting.read_models.log.timeline import TimelineEntry
+lazy from services.reporting.read_models.recording.records import Record
 
 _MAX_SHORT_TEXT: Final = 160
 _MAX_FILE_NAME: Final = 150

@@ -27,30 +27,30 @@ from services.portal.core.rendering.fragments import (
 from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
 from services.portal.core.rendering.targets import TargetWording
-from services.reporting.projections.log.timeline_sentences import publisher_display_name
-from services.reporting.projections.recording.records import (
+from services.reporting.read_models.log.timeline_sentences import publisher_display_name
+from services.reporting.read_models.recording.records import (
     Record,
     paper_records,
     read_paper_records,
 )
-from services.reporting.projections.registry.changed_names import ChangedName, changed_names
-from services.reporting.projections.registry.organisations import (
+from services.reporting.read_models.registry.changed_names import ChangedName, changed_names
+from services.reporting.read_models.registry.organisations import (
     read_cluster_terminology,
     read_shared_terminology,
 )
-from services.reporting.projections.registry.year_kinds import cluster_year_kind, year_kinds_under
-from services.reporting.projections.rulebook.rules import find_rulebook, title_names
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.scoring.tie_figures import read_tie_figures
-from services.reporting.queries.scoring.total_parts import TotalPart, name_part
-from services.reporting.queries.voting.ballot_queries import Ballot, ballot_names
-from services.reporting.queries.voting.conclusion import (
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.registry.year_kinds import cluster_year_kind, year_kinds_under
+from services.reporting.read_models.rulebook.rules import find_rulebook, title_names
+from services.reporting.read_models.scoring.tie_figures import read_tie_figures
+from services.reporting.read_models.scoring.total_parts import TotalPart, name_part
+from services.reporting.read_models.voting.ballot_queries import Ballot, ballot_names
+from services.reporting.read_models.voting.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
 )
-from services.reporting.queries.voting.void_reasons import translate_void_reason
+from services.reporting.read_models.voting.outdated import outdated_results
+from services.reporting.read_models.voting.void_reasons import translate_void_reason
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.contracts import CONTRACTS
 from thidua.contracts.pass_fail import PASSED
@@ -64,9 +64,9 @@ from thidua.words.terms import CLUSTER
 from thidua.words.years import YearKind, joint_name, joint_span
 lazy from services.reporting.engine.outdated_marks import OutdatedResult
 lazy from services.reporting.engine.snapshot import ReadSnapshot
-lazy from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-lazy from services.reporting.queries.awards.award_queries import Award
-lazy from services.reporting.queries.progress import Board, Cell, PendingStep
+lazy from services.reporting.read_models.awards.award_queries import Award
+lazy from services.reporting.read_models.progress import Board, Cell, PendingStep
+lazy from services.reporting.read_models.scoring.ranking import RankedUnit, Ranking
 lazy from thidua.contracts.rulebook import ScoringTableV4
 
 NOTHING: Final = "–"

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.queries.officers.seat_sentences import vacancies
-from services.reporting.queries.officers.seats import read_seats
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.officers.seat_sentences import vacancies
+from services.reporting.read_models.officers.seats import read_seats
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 

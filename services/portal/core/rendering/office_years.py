@@ -4,8 +4,8 @@ import re
 from collections.abc import Callable
 from typing import Final
 
-from services.reporting.projections.registry.imported_awards import imported_awards
-from services.reporting.projections.registry.year_kinds import imported_award_year, staff_year
+from services.reporting.read_models.registry.imported_awards import imported_awards
+from services.reporting.read_models.registry.year_kinds import imported_award_year, staff_year
 from thidua.refusals.fact_steps import Phrase
 from thidua.words.years import joint_name
 lazy from services.reporting.engine.snapshot import ReadSnapshot

@@ -10,7 +10,7 @@ from typing import Any, Final, Literal
 from services.portal.core.rendering.column_groups import MAX_PHONE_COLUMNS, column_groups
 from services.portal.core.rendering.downloads import FileTable, file_text, file_value
 from services.portal.core.rendering.fragments import Fragment, Part, element, join, split_remarks
-lazy from services.reporting.queries.spreadsheets import Cell
+lazy from services.reporting.read_models.spreadsheets import Cell
 
 Kind = Literal["text", "number", "date"]
 _CSS_CLASSES: Final = {"text": "", "number": "n", "date": "day"}

@@ -26,8 +26,8 @@ from services.portal.core.rendering.navigation import (
 from services.portal.core.rendering.page_route import current_address
 from services.portal.core.rendering.page_tables import Column, PageTable, TableCell
 from services.portal.core.rendering.static_files import static_url, versioned_url
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.registry.units import authorities
+from services.reporting.read_models.log.entries import last_arrival_time
+from services.reporting.read_models.registry.units import authorities
 from thidua.clock import format_instant
 from thidua.contracts.declared import BY_WORD
 from thidua.contracts.subject import parse_subject

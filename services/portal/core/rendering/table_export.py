@@ -16,8 +16,8 @@ from fastapi.responses import RedirectResponse, StreamingResponse
 
 from services.portal.core.rendering.downloads import FileTable, RenderedPage
 from services.portal.core.rendering.errors import require_found
-from services.reporting.queries import spreadsheets
-lazy from services.reporting.queries.spreadsheets import Cell
+from services.reporting.read_models import spreadsheets
+lazy from services.reporting.read_models.spreadsheets import Cell
 
 PageHandler: TypeAlias = Callable[[Request], Awaitable[Response]]
 

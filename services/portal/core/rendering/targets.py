@@ -5,8 +5,8 @@ from typing import Protocol
 
 from thidua.contracts.pass_fail import PASSED, is_pass_fail_limit
 from thidua.words.targets import describe_counted_years
-lazy from services.reporting.queries.pledge.counted_results import CountedResult
-lazy from services.reporting.queries.pledge.pledge_queries import PledgeTarget
+lazy from services.reporting.read_models.pledge.counted_results import CountedResult
+lazy from services.reporting.read_models.pledge.pledge_queries import PledgeTarget
 
 
 class Target(Protocol):

@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 from services.portal.core.forms.form_parsing import FieldError, FormInput
 from services.portal.core.ledger.activation import pending_activations
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.read_models.year.cycles import all_cycles
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.judge_versions import NEWEST
 from thidua.release import development_warning

@@ -14,8 +14,8 @@ from typing import Any, Final, NamedTuple
 
 from services.portal.core.ledger.dry_run import DryRunResult, entry_to_name
 from services.portal.core.signing.rehearsal import Rehearsal
-from services.reporting.projections.log.corrections import replacements_at_positions
-from services.reporting.projections.log.timeline import find_events_by_id_prefix
+from services.reporting.read_models.log.corrections import replacements_at_positions
+from services.reporting.read_models.log.timeline import find_events_by_id_prefix
 from thidua.contracts import Event, EventData, in_oldest, service_of
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused

@@ -16,7 +16,7 @@ from services.portal.core.forms.personal_data import PersonalDataMatch, find_per
 from services.portal.core.signing.refused_review import render_refused_review
 from services.portal.core.signing.review_checks import Rehearsed, review_findings
 from services.portal.core.signing.rule_changes import changes_since_last_year
-from services.reporting.projections.registry.year_kinds import own_year_kind
+from services.reporting.read_models.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant, local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts.subject import parse_subject

@@ -5,7 +5,7 @@ from datetime import date
 
 from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.papers.layout.blocks import DraftingInstruction
-from services.reporting.projections.rulebook.rules import salaries
+from services.reporting.read_models.rulebook.rules import salaries
 from thidua.clock import local_day
 from thidua.deciding.registry import Registry
 from thidua.text import display_date

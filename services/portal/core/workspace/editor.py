@@ -24,7 +24,7 @@ from services.portal.core.workspace.cells import (
 from services.portal.core.workspace.draft import Change, Draft
 from services.portal.core.workspace.invalid_values import explain_invalid, explain_unparsable
 from services.portal.core.workspace.recorded import RecordedItem, RecordedYear
-from services.reporting.queries.pledge.pledge_queries import last_pledge_year
+from services.reporting.read_models.pledge.pledge_queries import last_pledge_year
 from thidua.clock import local_day
 from thidua.contracts.ballots import Office
 from thidua.contracts.base import next_year

@@ -5,7 +5,7 @@ from functools import cached_property
 from typing import Generic, NamedTuple, TypeVar
 
 from services.portal.core.field_names import check_field_names
-from services.reporting.projections.log.entries import timeline
+from services.reporting.read_models.log.entries import timeline
 from thidua.contracts import Event, EventData, wire_names
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.steps import Step, step_key

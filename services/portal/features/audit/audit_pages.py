@@ -20,18 +20,18 @@ from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.core.sealed_entries import read_archived_entry_with_proof
 from services.portal.features.audit.entry_way import trace_entry
 from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
-from services.reporting.projections.catalogue import ALL
-from services.reporting.projections.log.corrections import list_corrections
-from services.reporting.projections.log.parked import parked_entries
-from services.reporting.projections.log.refused import find_refused_event
-from services.reporting.projections.log.timeline import (
+from services.reporting.projector.fingerprint import FingerprintSnapshot, is_built_by_this_release
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.log.corrections import list_corrections
+from services.reporting.read_models.log.parked import parked_entries
+from services.reporting.read_models.log.refused import find_refused_event
+from services.reporting.read_models.log.timeline import (
     count_entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
     timeline_entries_at_positions,
 )
-from services.reporting.projections.takedowns import read_entry_takedowns
-from services.reporting.projector.fingerprint import FingerprintSnapshot, is_built_by_this_release
+from services.reporting.read_models.takedowns import read_entry_takedowns
 from thidua.contracts import service_of
 lazy from services.archive.event_source import EventSource
 lazy from services.portal.core.routing import Site

@@ -5,13 +5,13 @@ from dataclasses import dataclass
 from typing import Final
 
 from services.portal.core.sealed_entries import read_archived_entry_bytes
-from services.reporting.projections.log.timeline import (
+from services.reporting.read_models.log.derived_entries import SERVICE_SOURCES, derived_positions
+from services.reporting.read_models.log.timeline import (
     TimelineEntry,
     find_timeline_entry,
     timeline_entries_at_positions,
 )
-from services.reporting.projections.year.cycles import cycles
-from services.reporting.queries.log.derived_entries import SERVICE_SOURCES, derived_positions
+from services.reporting.read_models.year.cycles import cycles
 from thidua.contracts import SERVICES, service_of
 from thidua.log import read_entry
 from thidua.signing.jws import payload_of

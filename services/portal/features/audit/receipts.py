@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from services.portal.core.sealed_entries import SealedEntry, read_archived_entry_with_proof
-from services.reporting.projections.log.timeline import TimelineEntry, find_timeline_entry
+from services.reporting.read_models.log.timeline import TimelineEntry, find_timeline_entry
 from thidua.client.receipts import parse_receipt
 from thidua.errors import RejectError
 from thidua.signing import parse_jws

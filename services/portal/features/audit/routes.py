@@ -17,10 +17,10 @@ from services.portal.core.sealed_entries import read_archived_entry_bytes
 from services.portal.features.audit.audit_pages import audit_pages
 from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.reporting.engine.snapshot import NoReadModelsError
-from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.projector.fingerprint import is_built_by_this_release
-from services.reporting.queries.filed_papers import outdated_results_and_papers
-from services.reporting.queries.outcome import read_cycle_outcome
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.outcome import read_cycle_outcome
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.tlog.proofs import prove
 
 

@@ -11,15 +11,15 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.core.routing import Feature, Site
 from services.reporting.engine.name_order import name_key
-from services.reporting.projections.honours import honour_decisions
-from services.reporting.projections.registry.units import authorities
-from services.reporting.projections.registry.year_kinds import staff_year, year_kinds_under
-from services.reporting.queries.awards.statistics import (
+from services.reporting.read_models.awards.statistics import (
     StatisticsLine,
     award_counts,
     compare_years,
 )
-from services.reporting.queries.registry.unit_queries import get_name_lookup, is_registered_unit
+from services.reporting.read_models.honours import honour_decisions
+from services.reporting.read_models.registry.unit_queries import get_name_lookup, is_registered_unit
+from services.reporting.read_models.registry.units import authorities
+from services.reporting.read_models.registry.year_kinds import staff_year, year_kinds_under
 from thidua.words.years import YearKind, joint_name, joint_span
 
 _LINES_PER_PAGE: Final = 300

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 
 from services.portal.core.signing.findings import Information
-from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.read_models.awards.progress_queries import read_award_progress
 from thidua.contracts.ballots import AwardDecidedV2, DossierAppraised
 lazy from services.portal.core.signing.review_checks import Rehearsed
 

@@ -26,8 +26,8 @@ from services.portal.papers.layout.letterheads import as_of_typed_date
 from services.portal.papers.layout.meetings import cite_minutes
 from services.portal.papers.layout.openings import decision_opening
 from services.portal.papers.layout.subjects import YEAR
-from services.reporting.queries.awards.award_queries import Award, decisions_of_day, read_awards
-from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.read_models.awards.award_queries import Award, decisions_of_day, read_awards
+from services.reporting.read_models.awards.progress_queries import read_award_progress
 from thidua_server.rules.awards import has_council_approved
 from thidua_server.rules.body_names import (
     SHORT_BLANK,

@@ -43,11 +43,11 @@ from services.portal.papers.layout.signatures import (
     unit_head_signature,
 )
 from services.portal.papers.layout.subjects import year_subject_if
-from services.reporting.projections.classes import read_performance_classes
-from services.reporting.queries.awards.award_queries import Award, read_awards
-from services.reporting.queries.awards.statistics import awards_only_imported
-from services.reporting.queries.dossier_queries import list_dossiers
-from services.reporting.queries.voting.ballot_queries import Ballot, list_ballots
+from services.reporting.read_models.awards.award_queries import Award, read_awards
+from services.reporting.read_models.awards.statistics import awards_only_imported
+from services.reporting.read_models.classes import read_performance_classes
+from services.reporting.read_models.dossier_queries import list_dossiers
+from services.reporting.read_models.voting.ballot_queries import Ballot, list_ballots
 from thidua.contracts.subject import parse_subject
 from thidua_server.rules.body_names import (
     DOTS,

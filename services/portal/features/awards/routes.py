@@ -14,12 +14,12 @@ from services.portal.features.awards.award_checks import check_awards
 from services.portal.features.awards.bulk_summaries import summarise_appraisals, summarise_awards
 from services.portal.features.awards.reward_checks import check_rewards
 from services.portal.features.awards.salary_checks import check_salaries
-from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.queries.awards.award_queries import Awards, read_awards
-from services.reporting.queries.awards.council_results import read_council_results
-from services.reporting.queries.awards.progress_queries import read_award_progress
-from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
+from services.reporting.read_models.awards.award_queries import Awards, read_awards
+from services.reporting.read_models.awards.council_results import read_council_results
+from services.reporting.read_models.awards.progress_queries import read_award_progress
+from services.reporting.read_models.commendations import list_commendations
+from services.reporting.read_models.rulebook.issuers import awarding_bodies_by_title
+from services.reporting.read_models.voting.outdated import outdated_results
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 

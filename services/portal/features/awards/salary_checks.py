@@ -9,7 +9,7 @@ from services.portal.core.field_names import event_field
 from services.portal.core.ledger.base_salary import UnrecordedSalary, unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Finding, Information, Question
-from services.reporting.queries.awards.award_queries import rewards_in_force
+from services.reporting.read_models.awards.award_queries import rewards_in_force
 from thidua.contracts import EventData
 from thidua.contracts.units import BaseSalarySet
 lazy from services.portal.core.signing.review_checks import Rehearsed

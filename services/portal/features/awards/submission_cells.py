@@ -10,7 +10,7 @@ from services.portal.core.workspace.cells import Cell, is_row_filled, stored_fil
 from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.conference.conference import members_without_keys
-from services.reporting.queries.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
 from thidua.words.codes import Word

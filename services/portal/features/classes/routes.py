@@ -9,7 +9,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.classes.class_checks import check_classes
-from services.reporting.projections.classes import Classes, read_performance_classes
+from services.reporting.read_models.classes import Classes, read_performance_classes
 
 
 def _api(site: Site) -> APIRouter:

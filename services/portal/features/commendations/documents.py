@@ -19,8 +19,8 @@ from services.portal.papers.layout.extracts import as_extract_if_partial
 from services.portal.papers.layout.letterheads import as_of_typed_date
 from services.portal.papers.layout.openings import decision_opening, unit_document_opening
 from services.portal.papers.layout.signatures import signature_block, unit_head_signature
-from services.reporting.projections.commendations import Commendation, list_commendations
-from services.reporting.queries.awards.award_queries import decisions_of_day
+from services.reporting.read_models.awards.award_queries import decisions_of_day
+from services.reporting.read_models.commendations import Commendation, list_commendations
 from thidua_server.rules.body_names import submission_addressee
 lazy from services.portal.papers.layout.document_data import DocumentData
 

@@ -8,7 +8,7 @@ from fastapi import APIRouter
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature, Site
-from services.reporting.projections.commendations import Commendation, list_commendations
+from services.reporting.read_models.commendations import Commendation, list_commendations
 
 
 def _api(site: Site) -> APIRouter:

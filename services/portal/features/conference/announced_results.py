@@ -3,11 +3,11 @@
 from typing import Final, NamedTuple
 
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS
-from services.reporting.projections.log.corrections import latest_event_per_item
+from services.reporting.read_models.log.corrections import latest_event_per_item
 from thidua.contracts import ballots as b
 lazy from services.portal.core.workspace.editor import YearEditor
 lazy from services.portal.features.conference.conference import ConferenceView
-lazy from services.reporting.queries.voting.ballot_queries import Ballot
+lazy from services.reporting.read_models.voting.ballot_queries import Ballot
 lazy from thidua.contracts.remedies import Bilingual
 
 _WITHOUT_VOTE: Final = (b.TitleAgreed.word(), b.TieDecided.word())

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from services.reporting.queries.secret_ballots.share_keepers import key_keeper, share_keepers
+from services.reporting.read_models.secret_ballots.share_keepers import key_keeper, share_keepers
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from thidua.contracts.secret_ballots import ElectionDrafted

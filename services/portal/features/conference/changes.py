@@ -4,7 +4,7 @@ import hashlib
 from typing import Final, NamedTuple
 
 from services.ballots import queries as ballots
-from services.reporting.queries.log.latest_entries import (
+from services.reporting.read_models.log.latest_entries import (
     last_positions_by_unit,
     last_recorded_position,
 )

@@ -7,16 +7,16 @@ from typing import Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
-from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.organisations import find_cluster_organisation
-from services.reporting.projections.rulebook.rules import find_rulebook, title_names
-from services.reporting.projections.scoring.ranking import ranking_versions
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.conference.standing import list_year_end_conferences
-from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
-from services.reporting.queries.voting.ballot_queries import (
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.conference.conferences import Conference, list_conferences
+from services.reporting.read_models.conference.standing import list_year_end_conferences
+from services.reporting.read_models.nominations import EligibilityResult, list_eligibility_results
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.read_models.registry.organisations import find_cluster_organisation
+from services.reporting.read_models.rulebook.rules import find_rulebook, title_names
+from services.reporting.read_models.scoring.ranking import ranking_versions
+from services.reporting.read_models.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,

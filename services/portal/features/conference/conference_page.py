@@ -46,8 +46,8 @@ from services.portal.features.secret_ballots.secret_tasks import (
     voiding_path,
 )
 from services.portal.features.secret_ballots.trustee_page import trustee_path
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.year.board import latest_result_position
+from services.reporting.read_models.year.board import latest_result_position
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.clock import local_day
 from thidua.contracts.ballots import RollCallClosed
 from thidua.contracts.subject import parse_subject

@@ -34,15 +34,15 @@ from services.portal.papers.layout.meetings import cite_minutes, conference_role
 from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import signature_block
 from services.portal.papers.layout.statements import Difference, read_statements
-from services.reporting.projections.log.corrections import (
+from services.reporting.read_models.log.corrections import (
     Replacement,
     list_corrections,
     list_replacements,
 )
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.recording.offices import credited_office
-from services.reporting.projections.scoring.ranking import ranking_history
-from services.reporting.projections.typing_errors import list_typing_errors, typing_error_positions
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.recording.offices import credited_office
+from services.reporting.read_models.scoring.ranking import ranking_history
+from services.reporting.read_models.typing_errors import list_typing_errors, typing_error_positions
 
 _NAME: Final = "Bản đính chính"
 

@@ -19,13 +19,13 @@ from services.portal.papers.layout.meetings import conference_place, conference_
 from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import chair_signature_blocks
 from services.portal.papers.layout.subjects import without_duplicates
-from services.reporting.projections.conference.conferences import (
+from services.reporting.read_models.conference.conferences import (
     Conference,
     conferences,
     list_conferences,
 )
-from services.reporting.queries.conference.standing import read_meeting_kinds
-from services.reporting.queries.voting.ballot_queries import ballot_summaries, list_ballots
+from services.reporting.read_models.conference.standing import read_meeting_kinds
+from services.reporting.read_models.voting.ballot_queries import ballot_summaries, list_ballots
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

@@ -19,8 +19,8 @@ from services.portal.features.conference.conference import (
     shorten_names,
 )
 from services.portal.features.conference.headline import read_announcement
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.voting.ballot_queries import awaited_repeats
+from services.reporting.read_models.voting.ballot_queries import awaited_repeats
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.clock import local_day
 lazy from services.portal.core.desk.request_context import DeskRequest
 

@@ -6,15 +6,15 @@ from typing import NamedTuple
 from services.portal.features.conference.conference import ConferenceView, item_key
 from services.portal.features.conference.steps.agenda import CLOSING, PLEDGE, Agenda
 from services.portal.features.conference.steps.next_year import offices_awaited_by_pledge
-from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.pledge.pledges import drafts, signatures
-from services.reporting.projections.voting.outdated import has_annulled_result_since
-from services.reporting.projections.voting.ties import read_ties_by_ballot
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.secret_ballots.secret_queries import (
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.conference.conferences import conferences
+from services.reporting.read_models.pledge.pledges import drafts, signatures
+from services.reporting.read_models.secret_ballots.secret_queries import (
     questions_registered_for_since,
 )
-from services.reporting.queries.voting.ballot_queries import BallotDetails, has_ballot_since
+from services.reporting.read_models.voting.ballot_queries import BallotDetails, has_ballot_since
+from services.reporting.read_models.voting.outdated import has_annulled_result_since
+from services.reporting.read_models.voting.ties import read_ties_by_ballot
 from thidua.contracts.base import next_year
 lazy from services.ballots.queries import SecretProgress
 lazy from services.portal.features.conference.steps.step import Screen

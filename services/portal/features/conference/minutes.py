@@ -38,26 +38,26 @@ from services.portal.papers.layout.meetings import (
 )
 from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import signature_block
-from services.reporting.projections.conference.attendance import Sitting, list_sittings
-from services.reporting.projections.conference.conference_records import read_vote_records
-from services.reporting.projections.conference.conferences import (
+from services.reporting.read_models.conference.attendance import Sitting, list_sittings
+from services.reporting.read_models.conference.conference_records import read_vote_records
+from services.reporting.read_models.conference.conferences import (
     Conference,
     conferences,
     list_conferences,
 )
-from services.reporting.projections.log.corrections import item_events
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.scoring.ranking import Ranking, find_ranking
-from services.reporting.projections.voting.outdated import list_ballot_annulments
-from services.reporting.queries.conference.standing import read_meeting_kinds
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.voting.ballot_queries import (
+from services.reporting.read_models.conference.standing import read_meeting_kinds
+from services.reporting.read_models.log.corrections import item_events
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.scoring.ranking import Ranking, find_ranking
+from services.reporting.read_models.voting.ballot_queries import (
     Ballot,
     list_ballots,
 )
+from services.reporting.read_models.voting.outdated import list_ballot_annulments
 from thidua.contracts.ballots import ConferenceClosed
 lazy from services.portal.papers.layout.document_data import DocumentData
-lazy from services.reporting.queries.awards.award_queries import Award
+lazy from services.reporting.read_models.awards.award_queries import Award
 
 SCORES_TITLE: Final = "Chấm điểm, xếp hạng thi đua"
 

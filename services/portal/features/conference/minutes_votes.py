@@ -8,10 +8,10 @@ from services.portal.features.voting.counting_minutes import (
 from services.portal.papers.layout.blocks import Block, Column, Paragraph, Table
 from services.portal.papers.layout.body import end_with_full_stop
 from services.portal.papers.layout.meetings import describe_attendance_change
-from services.reporting.projections.conference.attendance import changes_during_ballot
-from services.reporting.queries.voting.ballot_queries import Ballot, ballot_details
-from services.reporting.queries.voting.conclusion import describe_ballot_outcome
-from services.reporting.queries.voting.slips import count_slips
+from services.reporting.read_models.conference.attendance import changes_during_ballot
+from services.reporting.read_models.voting.ballot_queries import Ballot, ballot_details
+from services.reporting.read_models.voting.conclusion import describe_ballot_outcome
+from services.reporting.read_models.voting.slips import count_slips
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

@@ -11,7 +11,7 @@ from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.conference.conference_page import conference_pages
 from services.portal.features.conference.shared_stage import live_stage
 from services.portal.features.conference.timing_checks import check_conference_timing
-from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.read_models.conference.conferences import Conference, list_conferences
 
 
 def _api(site: Site) -> APIRouter:

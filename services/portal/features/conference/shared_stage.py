@@ -15,7 +15,7 @@ from services.portal.features.conference.headline import choose_headline
 from services.portal.features.conference.steps.agenda import Agenda
 from services.portal.features.conference.steps.step import Screen
 from services.portal.features.conference.vote_offer import vote_offer
-from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.core.routing import Site
 

@@ -3,7 +3,7 @@
 from services.ballots.queries import JUDGE, Slip, YearEndState
 from services.portal.core.ledger.ledger import replay_subjects
 from services.portal.papers.layout.history import source_positions
-from services.reporting.projections.registry.units import authorities
+from services.reporting.read_models.registry.units import authorities
 from thidua.clock import local_day
 lazy from services.portal.papers.layout.document_data import DocumentData
 

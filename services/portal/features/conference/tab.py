@@ -13,9 +13,9 @@ from services.portal.core.workspace.tabs import Link, Note, Part, Tab
 from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_parts import Votes
 from services.portal.features.scoring.tab import CLOSED_ON
-from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.queries.conference.standing import read_meeting_kinds
-from services.reporting.queries.voting.ballot_queries import Ballot, ballot_names, list_ballots
+from services.reporting.read_models.conference.conferences import Conference, list_conferences
+from services.reporting.read_models.conference.standing import read_meeting_kinds
+from services.reporting.read_models.voting.ballot_queries import Ballot, ballot_names, list_ballots
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 from thidua_server.rules.meetings import is_by_election

@@ -5,8 +5,8 @@ from typing import Final, NamedTuple
 from services.portal.core.desk.remedy_labels import FINAL_RESULTS
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.field_names import event_field
-from services.reporting.projections.log.corrections import latest_event_per_item
-from services.reporting.projections.log.timeline import find_timeline_entry
+from services.reporting.read_models.log.corrections import latest_event_per_item
+from services.reporting.read_models.log.timeline import find_timeline_entry
 from thidua.contracts import units as u
 from thidua.contracts.recording import DisputeAnswered
 from thidua.contracts.remedies import Bilingual

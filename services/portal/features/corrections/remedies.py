@@ -13,7 +13,7 @@ from services.portal.core.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.core.desk.tasks import OriginalEvent, Task
 from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.portal.core.ledger.dry_run import try_event
-from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
+from services.reporting.read_models.log.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Event, EventData, Role, service_of, taken_by
 from thidua.contracts.declared import ABOUT
 from thidua.contracts.remedies import (

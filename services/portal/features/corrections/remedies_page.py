@@ -20,14 +20,14 @@ from services.portal.features.corrections.remedies import (
     superseding_tasks,
     supports_corrections,
 )
-from services.reporting.projections.log.corrections import latest_event_per_item
-from services.reporting.projections.log.timeline import (
+from services.reporting.read_models.log.corrections import latest_event_per_item
+from services.reporting.read_models.log.timeline import (
     TimelineEntry,
     find_timeline_entry,
     timeline_entries,
     timeline_entries_at_positions,
 )
-from services.reporting.projections.typing_errors import list_typing_errors
+from services.reporting.read_models.typing_errors import list_typing_errors
 from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import subjects_of

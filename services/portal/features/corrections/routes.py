@@ -9,8 +9,8 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import Feature, Site
 from services.portal.features.corrections.remedies_page import correction_pages
-from services.reporting.projections.log.corrections import Replacement, list_corrections
-from services.reporting.projections.typing_errors import TypingError, list_typing_errors
+from services.reporting.read_models.log.corrections import Replacement, list_corrections
+from services.reporting.read_models.typing_errors import TypingError, list_typing_errors
 
 
 def _api(site: Site) -> APIRouter:

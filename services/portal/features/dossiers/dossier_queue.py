@@ -10,9 +10,9 @@ from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.form_parsing import FieldError, FormInput
 from services.portal.core.forms.record_source import SOURCE_REFERENCE, STATED
 from services.portal.core.signing.suggested_values import confirm_suggestions
-from services.reporting.projections.rulebook.requirements import missing_required_documents
-from services.reporting.projections.year.cycles import cycles
-from services.reporting.queries.dossier_queries import dossiers_awaiting_authority
+from services.reporting.read_models.dossier_queries import dossiers_awaiting_authority
+from services.reporting.read_models.rulebook.requirements import missing_required_documents
+from services.reporting.read_models.year.cycles import cycles
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts.subject import parse_subject

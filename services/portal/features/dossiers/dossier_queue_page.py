@@ -30,7 +30,7 @@ from services.portal.features.dossiers.dossier_queue import (
     preselect_verdict_for_complete_dossiers,
     waiting_dossiers,
 )
-from services.reporting.projections.registry.cluster_order import sort_by_cluster
+from services.reporting.read_models.registry.cluster_order import sort_by_cluster
 from thidua.clock import format_instant
 from thidua.contracts.ballots import DossierAppraised
 lazy from services.portal.core.history_cache import ReadModelProvider

@@ -5,9 +5,9 @@ from datetime import datetime
 from typing import Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
-from services.reporting.projections.rulebook.requirements import missing_required_documents
-from services.reporting.queries.awards.award_queries import Award, read_awards
-from services.reporting.queries.dossier_queries import Dossier, DossierDeadline, list_dossiers
+from services.reporting.read_models.awards.award_queries import Award, read_awards
+from services.reporting.read_models.dossier_queries import Dossier, DossierDeadline, list_dossiers
+from services.reporting.read_models.rulebook.requirements import missing_required_documents
 from thidua.contracts import ballots as b
 lazy from services.portal.core.desk.tasks import Task
 lazy from services.reporting.engine.snapshot import ReadSnapshot

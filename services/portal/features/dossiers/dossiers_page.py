@@ -13,10 +13,10 @@ from services.portal.core.signing.batches import find_batches
 from services.portal.features.dossiers.dossiers import group_by_section, proposed_units
 from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
 from services.portal.papers.pages.dossier import uploaded_files
-from services.reporting.projections.evidence.file_signatures import read_signature_findings
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.awards.council_results import read_council_results
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.awards.council_results import read_council_results
+from services.reporting.read_models.evidence.file_signatures import read_signature_findings
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import DossierRequirementsSet
 lazy from services.portal.core.history_cache import ReadModelProvider

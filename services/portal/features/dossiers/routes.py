@@ -19,10 +19,10 @@ from services.portal.features.dossiers.dossier_queue_page import dossier_queue_p
 from services.portal.features.dossiers.dossiers_page import dossier_pages
 from services.portal.papers.pages.dossier import missing_documents
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.evidence.file_signatures import read_signature_findings
-from services.reporting.projections.rulebook.requirements import required_documents
-from services.reporting.queries.awards.progress_queries import read_award_progress
-from services.reporting.queries.dossier_queries import Dossier, list_dossiers
+from services.reporting.read_models.awards.progress_queries import read_award_progress
+from services.reporting.read_models.dossier_queries import Dossier, list_dossiers
+from services.reporting.read_models.evidence.file_signatures import read_signature_findings
+from services.reporting.read_models.rulebook.requirements import required_documents
 
 
 def _api(site: Site) -> APIRouter:

@@ -5,9 +5,9 @@ from typing import NamedTuple
 
 from services.portal.features.dossiers.dossiers import ProposedUnit, proposed_units
 from services.portal.papers.pages.dossier import uploaded_files
-from services.reporting.projections.evidence.file_signatures import read_signature_findings
-from services.reporting.projections.evidence.signed_papers import SignedPaper, list_signed_documents
-from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.read_models.awards.progress_queries import read_award_progress
+from services.reporting.read_models.evidence.file_signatures import read_signature_findings
+from services.reporting.read_models.evidence.signed_papers import SignedPaper, list_signed_documents
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.core.desk.request_context import DeskRequest
 

@@ -12,8 +12,8 @@ from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.core.desk.submissions import Submission, submissions_at_positions
 from services.portal.core.desk.tasks import task_name
 from services.portal.features.evidence.upload_places import UploadPlace, find_upload_place
-from services.reporting.queries.evidence.absent_files import list_absent_files
-from services.reporting.queries.log.resent_entries import list_restores, resent_positions
+from services.reporting.read_models.evidence.absent_files import list_absent_files
+from services.reporting.read_models.log.resent_entries import list_restores, resent_positions
 from thidua.clock import local_day
 from thidua.contracts.citations import cited_files_by_owner
 from thidua.contracts.units import EvidenceStoredV2

@@ -11,8 +11,8 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.evidence.missing_file_page import missing_file_pages
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.queries.registry.unit_queries import find_unit
-from services.reporting.queries.scoring.score_queries import EvidenceFile, list_evidence_files
+from services.reporting.read_models.registry.unit_queries import find_unit
+from services.reporting.read_models.scoring.score_queries import EvidenceFile, list_evidence_files
 
 
 def _api(site: Site) -> APIRouter:

@@ -20,7 +20,7 @@ from services.portal.importing.tables.excel_files import (
     data_url,
 )
 from services.portal.importing.tables.parsers import FormValidationResult, check_form_of_any_kind
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.read_models.year.cycles import all_cycles
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import WorkbookError

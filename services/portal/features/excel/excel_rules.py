@@ -2,12 +2,12 @@
 
 import json
 
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
-from services.reporting.queries.registry.members import list_year_members
-from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.log.entries import snapshot_day
+from services.reporting.read_models.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.read_models.registry.members import list_year_members
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.contracts import pledges as p
 from thidua.excel.rules import Kind, Named, Rules, RulesMissingError, rules_of
 lazy from services.reporting.engine.snapshot import ReadSnapshot

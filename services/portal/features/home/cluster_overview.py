@@ -11,15 +11,15 @@ from services.portal.core.desk.task_cells import task_path
 from services.portal.core.rendering.paging import ListPage, paginate
 from services.portal.features.home.cycle_cache import CycleCache
 from services.portal.features.home.idle_chores import idle_chores
-from services.reporting.projections.officers.leadership import acting_officers, preload_officers
-from services.reporting.projections.registry.cluster_order import sort_by_cluster
-from services.reporting.projections.registry.units import clusters
-from services.reporting.projections.year.cycles import Cycle, cycles
-from services.reporting.queries.authority_work import count_pending_authority_tasks
-from services.reporting.queries.officers.seat_sentences import Vacancy, vacancies
-from services.reporting.queries.officers.seats import read_seats
-from services.reporting.queries.stages import read_stages
-from services.reporting.queries.year.board import read_progress_boards
+from services.reporting.read_models.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.officers.leadership import acting_officers, preload_officers
+from services.reporting.read_models.officers.seat_sentences import Vacancy, vacancies
+from services.reporting.read_models.officers.seats import read_seats
+from services.reporting.read_models.registry.cluster_order import sort_by_cluster
+from services.reporting.read_models.registry.units import clusters
+from services.reporting.read_models.stages import read_stages
+from services.reporting.read_models.year.board import read_progress_boards
+from services.reporting.read_models.year.cycles import Cycle, cycles
 from thidua.clock import local_day
 from thidua.contracts.base import next_year
 from thidua.contracts.units import DeadlineExtended
@@ -29,7 +29,7 @@ from thidua.words.years import SCHOOL
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.portal.core.desk.tasks import Task
 lazy from services.portal.core.rendering.formatting import Formatter
-lazy from services.reporting.queries.progress import Board
+lazy from services.reporting.read_models.progress import Board
 
 StateFilter = Literal["", "can-xu-ly", "qua-han", "dang-thuc-hien", "chua-mo", "da-ket-thuc"]
 _PAGE_SIZE: Final = 15

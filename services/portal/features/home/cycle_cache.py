@@ -2,8 +2,8 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.log.timeline import subjects_after_position
+from services.reporting.read_models.log.entries import snapshot_day
+from services.reporting.read_models.log.timeline import subjects_after_position
 from thidua.contracts.subject import parse_subject
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 

@@ -30,32 +30,32 @@ from services.portal.features.year.step_tasks import (
     task_for_step,
     with_due_steps_required,
 )
-from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.recording.records import (
-    find_recorders_for_unit,
-    read_paper_records,
-)
-from services.reporting.projections.rulebook.rules import is_registration_required
-from services.reporting.projections.scoring.ranking import Ranking, find_ranking
-from services.reporting.projections.year.cycles import Cycle, find_cycle
-from services.reporting.queries.officers.seat_sentences import Vacancy, vacancies
-from services.reporting.queries.progress import (
+from services.reporting.read_models.conference.conferences import Conference, list_conferences
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.officers.seat_sentences import Vacancy, vacancies
+from services.reporting.read_models.progress import (
     REMINDER_PERIOD,
     Board,
     BoardRow,
     Cell,
     PendingStep,
 )
-from services.reporting.queries.reports.report_queries import list_reports
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.recording.records import (
+    find_recorders_for_unit,
+    read_paper_records,
+)
+from services.reporting.read_models.reports.report_queries import list_reports
+from services.reporting.read_models.rulebook.rules import is_registration_required
+from services.reporting.read_models.scoring.ranking import Ranking, find_ranking
+from services.reporting.read_models.scoring.score_queries import (
     list_cross_check_teams,
     list_open_protests,
 )
-from services.reporting.queries.scoring.self_scores import SelfScore, read_self_scores
-from services.reporting.queries.seasons import Seasons, read_seasons
-from services.reporting.queries.stages import Stage, read_stages
-from services.reporting.queries.year.board import reached_milestones, read_progress_board
+from services.reporting.read_models.scoring.self_scores import SelfScore, read_self_scores
+from services.reporting.read_models.seasons import Seasons, read_seasons
+from services.reporting.read_models.stages import Stage, read_stages
+from services.reporting.read_models.year.board import reached_milestones, read_progress_board
+from services.reporting.read_models.year.cycles import Cycle, find_cycle
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
@@ -70,7 +70,7 @@ from thidua.deciding.registry import cycle_date_range
 from thidua_server.rules.seats import Seat
 lazy from services.portal.core.desk.request_context import DeskRequest
 lazy from services.reporting.engine.rows import Row
-lazy from services.reporting.queries.authority_work import Chore
+lazy from services.reporting.read_models.authority_work import Chore
 
 _OFFICER_EVENTS: Final = frozenset(
     contract.data.word()

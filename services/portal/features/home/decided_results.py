@@ -9,13 +9,13 @@ from services.portal.core.rendering.navigation import DECIDED_RESULTS
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.home.home_page import CLUSTERS_PER_PAGE, YearFilter
-from services.reporting.projections.registry.cluster_order import sort_by_cluster
-from services.reporting.projections.scoring.ranking import (
+from services.reporting.read_models.awards.award_queries import cycles_with_awards, read_awards
+from services.reporting.read_models.registry.cluster_order import sort_by_cluster
+from services.reporting.read_models.scoring.ranking import (
     cycles_with_approved_ranking,
     find_ranking,
 )
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.queries.awards.award_queries import cycles_with_awards, read_awards
+from services.reporting.read_models.voting.outdated import outdated_results
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.core.routing import Site
 lazy from services.reporting.engine.snapshot import ReadSnapshot

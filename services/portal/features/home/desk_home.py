@@ -38,10 +38,10 @@ from services.portal.features.registry.registry_tables import SearchText, cluste
 from services.portal.features.reports.replacement_notices import replacement_notices
 from services.portal.features.secret_ballots.secret_tasks import desk_secret_tasks
 from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
-from services.reporting.projections.keys.invitations import find_invitations
-from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.queries.filed_papers import outdated_results_and_papers
-from services.reporting.queries.year.board import latest_result_position
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.keys.invitations import find_invitations
+from services.reporting.read_models.log.timeline import timeline_entries
+from services.reporting.read_models.year.board import latest_result_position
 from thidua.clock import local_day
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.core.desk.tasks import Task

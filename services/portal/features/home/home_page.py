@@ -7,20 +7,20 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
-from services.reporting.projections.registry.cluster_order import sort_by_cluster
-from services.reporting.projections.registry.units import clusters
-from services.reporting.projections.scoring.ranking import Ranking, find_ranking
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.cycles import Cycle, cycles, find_cycle, milestones
-from services.reporting.queries.awards.award_queries import Award, read_awards
-from services.reporting.queries.officers.seats import Officers, read_officers
-from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
-from services.reporting.queries.year.board import read_progress_boards
+from services.reporting.read_models.awards.award_queries import Award, read_awards
+from services.reporting.read_models.officers.seats import Officers, read_officers
+from services.reporting.read_models.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.read_models.registry.cluster_order import sort_by_cluster
+from services.reporting.read_models.registry.units import clusters
+from services.reporting.read_models.scoring.ranking import Ranking, find_ranking
+from services.reporting.read_models.voting.outdated import outdated_results
+from services.reporting.read_models.year.board import read_progress_boards
+from services.reporting.read_models.year.cycles import Cycle, cycles, find_cycle, milestones
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.core.routing import Site
 lazy from services.reporting.engine.snapshot import ReadSnapshot
-lazy from services.reporting.queries.progress import Board
+lazy from services.reporting.read_models.progress import Board
 
 CLUSTERS_PER_PAGE: Final = 5
 

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.officers.officers import list_elected_units
-from services.reporting.projections.recording.records import paper_records
-from services.reporting.projections.year.cycles import cycles
-from services.reporting.queries.authority_work import Chore
-from services.reporting.queries.dossier_queries import count_dossiers, unreceived_dossiers
+from services.reporting.read_models.authority_work import Chore
+from services.reporting.read_models.dossier_queries import count_dossiers, unreceived_dossiers
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.officers.officers import list_elected_units
+from services.reporting.read_models.recording.records import paper_records
+from services.reporting.read_models.year.cycles import cycles
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.deciding.registry import regulation_in_force

@@ -6,7 +6,7 @@ from services.portal.core.rendering.formatting import NOTHING, Formatter
 from services.portal.core.rendering.fragments import Fragment, element, join
 from thidua.words.plurals import format_count, noun_for
 lazy from services.portal.features.home.cycle_view import CycleView
-lazy from services.reporting.queries.progress import Cell
+lazy from services.reporting.read_models.progress import Cell
 
 
 class ProgressCells:

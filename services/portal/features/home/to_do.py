@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from services.portal.core.desk.elections import awaits_election
 from services.portal.core.desk.tasks import Task, sort_by_urgency
-from services.reporting.queries.conference.standing import is_meeting_awaited
+from services.reporting.read_models.conference.standing import is_meeting_awaited
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 lazy from services.portal.features.home.cycle_view import CycleView

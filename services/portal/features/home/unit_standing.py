@@ -6,13 +6,13 @@ from decimal import Decimal
 from typing import Literal
 
 from services.portal.features.scoring.point_changes import PointChange, PointChanges
-from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.ranking import RankedUnit, Ranking, find_ranking
-from services.reporting.queries.awards.award_queries import Award, read_awards
-from services.reporting.queries.scoring.score_queries import Scores, is_scored, read_unit_scores
-from services.reporting.queries.scoring.self_scores import SelfScore, read_self_scores
-from services.reporting.queries.scoring.total_parts import Line, TotalPart, unlisted_parts
+from services.reporting.read_models.awards.award_queries import Award, read_awards
+from services.reporting.read_models.classes import read_performance_classes
+from services.reporting.read_models.rulebook.rules import find_rulebook
+from services.reporting.read_models.scoring.ranking import RankedUnit, Ranking, find_ranking
+from services.reporting.read_models.scoring.score_queries import Scores, is_scored, read_unit_scores
+from services.reporting.read_models.scoring.self_scores import SelfScore, read_self_scores
+from services.reporting.read_models.scoring.total_parts import Line, TotalPart, unlisted_parts
 from services.units import queries as units
 from thidua.contracts.base import format_points
 lazy from services.portal.core.desk.request_context import DeskRequest

@@ -23,7 +23,7 @@ from services.portal.papers.layout.signatures import (
     signature_block,
     unit_head_name,
 )
-from services.reporting.projections.inspections import Inspection, list_inspections
+from services.reporting.read_models.inspections import Inspection, list_inspections
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

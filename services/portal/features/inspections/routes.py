@@ -10,7 +10,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
-from services.reporting.projections.inspections import Inspection, list_inspections
+from services.reporting.read_models.inspections import Inspection, list_inspections
 
 
 def _api(site: Site) -> APIRouter:

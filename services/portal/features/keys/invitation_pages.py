@@ -17,12 +17,12 @@ from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.officers.hand_over import latest_hand_over
 from services.portal.features.officers.secretaries import has_secretary
 from services.portal.features.registry.registry_tables import matching_units
-from services.reporting.projections.keys.invitations import (
+from services.reporting.read_models.keys.invitations import (
     Invitation,
     find_invitations,
     invitations,
 )
-from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
 from thidua.client.invitation import SETUP_PATH
 from thidua.clock import format_instant, local_day

@@ -5,7 +5,7 @@ from typing import Any
 
 from services.common.access.readers import check_unit_active
 from services.portal.core.rendering.formatting import Formatter
-from services.reporting.projections.keys.invitations import find_invitations
+from services.reporting.read_models.keys.invitations import find_invitations
 from thidua.clock import local_day
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.deciding.key_offices import units_of_office

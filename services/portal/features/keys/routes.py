@@ -10,7 +10,7 @@ from services.portal.core.routing import Feature, Site
 from services.portal.features.keys.access_pages import access_pages
 from services.portal.features.keys.invitation_pages import invitation_pages
 from services.portal.features.keys.key_pages import key_pages
-from services.reporting.projections.keys.keys import RegisteredKey, all_keys
+from services.reporting.read_models.keys.keys import RegisteredKey, all_keys
 
 
 def _api(site: Site) -> APIRouter:

@@ -13,15 +13,15 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.sealed_entries import count_founding_entries
 from services.portal.features.registry.routes import UNITS_PER_PAGE
-from services.reporting.projections.log.timeline import recorded_event_types, timeline_entries
-from services.reporting.projections.registry.organisations import read_shared_terminology
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.registry.members import list_units_ever_in_cluster
-from services.reporting.queries.registry.unit_queries import (
+from services.reporting.read_models.log.timeline import recorded_event_types, timeline_entries
+from services.reporting.read_models.registry.members import list_units_ever_in_cluster
+from services.reporting.read_models.registry.organisations import read_shared_terminology
+from services.reporting.read_models.registry.unit_queries import (
     count_units,
     get_name_lookup,
     unit_codes,
 )
+from services.reporting.read_models.year.cycles import all_cycles
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts.ballots import ChairElected, VoteCast
 from thidua.contracts.pledges import PledgeSigned

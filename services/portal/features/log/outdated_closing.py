@@ -9,7 +9,7 @@ from services.portal.core.ledger.dry_run import run_event
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.activation_question import running_years
 from services.portal.core.signing.findings import Obstacle
-from services.reporting.queries.year.board import list_cycles_awaiting_ranking
+from services.reporting.read_models.year.board import list_cycles_awaiting_ranking
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts.units import ScoringClosed

@@ -12,7 +12,7 @@ from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, 
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
-from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.read_models.log.timeline import timeline_entries
 from thidua.contracts.units import LogRestored
 lazy from services.portal.core.forms.form_parsing import FormInput
 lazy from services.portal.core.history_cache import ReadModelProvider

@@ -18,13 +18,13 @@ from services.portal.features.log.judge_upgrade import judge_upgrade_pages
 from services.portal.features.log.outdated_closing import check_first_closing
 from services.portal.features.log.restore_page import restore_pages
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.log.parked import ParkedEntry, parked_entries
-from services.reporting.projections.log.refused import (
+from services.reporting.read_models.log.parked import ParkedEntry, parked_entries
+from services.reporting.read_models.log.refused import (
     RefusedEvent,
     find_refused_event,
     refused_events,
 )
-from services.reporting.projections.log.timeline import (
+from services.reporting.read_models.log.timeline import (
     TimelineEntry,
     count_entries_by_outcome,
     find_timeline_entry,

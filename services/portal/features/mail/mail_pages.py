@@ -11,8 +11,8 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.features.home.cycle_view import CycleView
 from services.portal.features.year.step_tasks import task_for_results
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.progress import TARGET_RESULTS
+from services.reporting.read_models.progress import TARGET_RESULTS
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.contracts.ballots import ClusterReportSubmitted
 from thidua.contracts.pledges import ShortcomingMended
 from thidua.contracts.units import CrossCheckRecordedV3

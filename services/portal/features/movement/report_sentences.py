@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from services.portal.papers.layout.blocks import Block, Paragraph
 from services.portal.papers.layout.body import end_with_full_stop, list_with_introduction
-from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.inspections import list_inspections
-from services.reporting.projections.movement import list_good_practice_examples
+from services.reporting.read_models.commendations import list_commendations
+from services.reporting.read_models.inspections import list_inspections
+from services.reporting.read_models.movement import list_good_practice_examples
 from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.document_data import DocumentData
 

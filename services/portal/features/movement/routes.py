@@ -11,7 +11,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.movement import (
+from services.reporting.read_models.movement import (
     GoodExample,
     filter_good_practices,
     list_good_practice_examples,

@@ -8,8 +8,8 @@ from fastapi import APIRouter
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature, Site
-from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
-from services.reporting.queries.voting.ballot_queries import list_nominations
+from services.reporting.read_models.nominations import EligibilityResult, list_eligibility_results
+from services.reporting.read_models.voting.ballot_queries import list_nominations
 
 
 def _api(site: Site) -> APIRouter:

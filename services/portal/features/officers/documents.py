@@ -11,12 +11,12 @@ from services.portal.papers.layout.letterheads import as_of_typed_date
 from services.portal.papers.layout.openings import decision_opening
 from services.portal.papers.layout.signatures import authority_signature_blocks
 from services.portal.papers.layout.subjects import YEAR
-from services.reporting.projections.officers.officers import (
+from services.reporting.read_models.officers.officers import (
     OfficerStep,
     list_officer_steps,
     recognitions_of_day,
 )
-from services.reporting.queries.officers.seats import read_seats
+from services.reporting.read_models.officers.seats import read_seats
 from thidua.text import display_date
 lazy from services.portal.papers.layout.document_data import DocumentData
 lazy from thidua_server.rules.seats import Term

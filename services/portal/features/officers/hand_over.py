@@ -7,9 +7,9 @@ from typing import Final
 
 from services.portal.core.desk.elections import awaits_election
 from services.portal.features.officers.secretaries import has_secretary, secretary_keys
-from services.reporting.projections.keys.invitations import Invitation, find_invitations
-from services.reporting.queries.conference.standing import list_year_end_conferences
-from services.reporting.queries.officers.seat_sentences import describe_cause
+from services.reporting.read_models.conference.standing import list_year_end_conferences
+from services.reporting.read_models.keys.invitations import Invitation, find_invitations
+from services.reporting.read_models.officers.seat_sentences import describe_cause
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.deciding.registry import (

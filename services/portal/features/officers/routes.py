@@ -10,8 +10,8 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import NotFoundError
 from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.officers.election_checks import check_elections, check_kept_grants
-from services.reporting.queries.officers.seats import Officers, officers_by_year, read_officers
-from services.reporting.queries.registry.unit_queries import all_clusters
+from services.reporting.read_models.officers.seats import Officers, officers_by_year, read_officers
+from services.reporting.read_models.registry.unit_queries import all_clusters
 
 
 def _api(site: Site) -> APIRouter:

@@ -3,8 +3,8 @@
 from operator import itemgetter
 from typing import NamedTuple
 
-from services.reporting.projections.keys.keys import keys
-from services.reporting.projections.year.cycles import cycles
+from services.reporting.read_models.keys.keys import keys
+from services.reporting.read_models.year.cycles import cycles
 from thidua.clock import local_day
 from thidua.deciding.key_offices import units_of_office
 lazy from services.portal.core.desk.request_context import DeskRequest

@@ -8,11 +8,11 @@ from fastapi.responses import HTMLResponse, Response
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.reporting.engine.columns import DESCRIPTION_KEY
-from services.reporting.projections.catalogue import ALL
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.queries.log.search_queries import published_rows
+from services.reporting.read_models.catalogue import ALL
+from services.reporting.read_models.log.entries import last_arrival_time
+from services.reporting.read_models.log.search_queries import published_rows
 lazy from services.portal.core.routing import Site
-lazy from services.reporting.queries import (  # keeps Excel libraries out of startup
+lazy from services.reporting.read_models import (  # keeps Excel libraries out of startup
     open_data,
     spreadsheets,
 )

@@ -31,16 +31,16 @@ from services.portal.papers.layout.signatures import (
 )
 from services.portal.papers.layout.signers import roles_for_position
 from services.portal.papers.layout.subjects import year_subject_if
-from services.reporting.projections.pledge.pledges import launches, pledges
-from services.reporting.projections.recording.records import paper_records_at_positions
-from services.reporting.projections.year.cycles import steps
-from services.reporting.queries.pledge.pledge_queries import (
+from services.reporting.read_models.pledge.pledge_queries import (
     Pledge,
     find_campaign_launch,
     find_pledge,
 )
-from services.reporting.queries.pledge.pledge_queries import Signature as PledgeSignature
-from services.reporting.queries.year.board import last_valid_day
+from services.reporting.read_models.pledge.pledge_queries import Signature as PledgeSignature
+from services.reporting.read_models.pledge.pledges import launches, pledges
+from services.reporting.read_models.recording.records import paper_records_at_positions
+from services.reporting.read_models.year.board import last_valid_day
+from services.reporting.read_models.year.cycles import steps
 from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.document_data import DocumentData
 

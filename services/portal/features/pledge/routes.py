@@ -12,7 +12,7 @@ from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.read_models.pledge.pledge_queries import Pledge, find_pledge
 
 
 def _api(site: Site) -> APIRouter:

@@ -3,7 +3,7 @@
 from typing import Final
 
 from services.portal.core.desk.tasks import Task
-from services.reporting.projections.recording.records import Record, paper_records_at_positions
+from services.reporting.read_models.recording.records import Record, paper_records_at_positions
 from thidua.contracts.recording import RecordConfirmed, RecordDisputed
 from thidua.deciding.offers import TEXT, Offer
 lazy from services.portal.core.desk.request_context import DeskRequest

@@ -11,16 +11,16 @@ lazy from sqlalchemy import Table
 
 from services.portal.papers.layout.blocks import Note
 from services.portal.papers.layout.document_data import DocumentData
-from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.recording.records import Record, paper_records_at_positions
-from services.reporting.projections.year.cycles import steps
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.reports.report_queries import list_reports
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.conference.conferences import conferences
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.recording.records import Record, paper_records_at_positions
+from services.reporting.read_models.reports.report_queries import list_reports
+from services.reporting.read_models.scoring.score_queries import (
     find_self_score_sheet,
     list_cross_check_teams,
 )
-from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.read_models.voting.ballot_queries import list_ballots
+from services.reporting.read_models.year.cycles import steps
 
 Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
 

@@ -22,8 +22,8 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.features.recording.record_responses import response_tasks
-from services.reporting.projections.log.timeline import TimelineEntry, timeline_entries_at_positions
-from services.reporting.projections.recording.records import read_paper_records
+from services.reporting.read_models.log.timeline import TimelineEntry, timeline_entries_at_positions
+from services.reporting.read_models.recording.records import read_paper_records
 from thidua.contracts.recording import (
     DisputeAnswered,
     RecordConfirmed,

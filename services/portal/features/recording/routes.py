@@ -12,8 +12,8 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site
 from services.portal.features.recording.recording_pages import recording_pages
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.recording.records import Record, read_paper_records
+from services.reporting.read_models.log.timeline import timeline_entries_at_positions
+from services.reporting.read_models.recording.records import Record, read_paper_records
 
 
 def _api(site: Site) -> APIRouter:

@@ -17,24 +17,20 @@ from services.portal.core.routing import Feature, Site
 from services.portal.features.registry.pickers import autocomplete_routes
 from services.portal.features.registry.registry_pages import registry_pages
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.registry.imported_awards import (
+from services.reporting.read_models.awards.award_queries import Award, read_awards
+from services.reporting.read_models.awards.title_holders import current_title_holders
+from services.reporting.read_models.awards.unit_awards import UnitAward, list_unit_awards
+from services.reporting.read_models.log.entries import snapshot_day
+from services.reporting.read_models.officers.seats import officers_by_year
+from services.reporting.read_models.registry.imported_awards import (
     ImportedAward,
     list_imported_awards,
 )
-from services.reporting.projections.registry.year_kinds import cluster_year_kind
-from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.awards.award_queries import Award, read_awards
-from services.reporting.queries.awards.title_holders import current_title_holders
-from services.reporting.queries.awards.unit_awards import UnitAward, list_unit_awards
-from services.reporting.queries.officers.seats import officers_by_year
-from services.reporting.queries.registry.members import (
+from services.reporting.read_models.registry.members import (
     list_cluster_members,
     list_members_at_any_time,
 )
-from services.reporting.queries.registry.unit_queries import (
+from services.reporting.read_models.registry.unit_queries import (
     Unit,
     all_clusters,
     all_units,
@@ -44,6 +40,10 @@ from services.reporting.queries.registry.unit_queries import (
     unit_codes,
     unit_summaries,
 )
+from services.reporting.read_models.registry.year_kinds import cluster_year_kind
+from services.reporting.read_models.scoring.ranking import RankedUnit, find_ranking
+from services.reporting.read_models.voting.outdated import outdated_results
+from services.reporting.read_models.year.cycles import all_cycles
 
 UNITS_PER_PAGE: Final = 100
 

@@ -22,7 +22,7 @@ from services.portal.features.rehearsals.documents import (
     TriedEvent,
 )
 from services.portal.features.rehearsals.undoing import undoing_entry
-from services.reporting.projections.log.timeline import positions_of_ids
+from services.reporting.read_models.log.timeline import positions_of_ids
 from thidua.clock import format_instant, from_ms, to_ms
 from thidua.contracts import Event, service_of
 from thidua.contracts.envelope import CYCLE_SUBJECT

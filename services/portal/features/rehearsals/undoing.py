@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Final
 
-from services.reporting.projections.log.corrections import replacements_at_positions
-from services.reporting.projections.log.timeline import find_timeline_entry, positions_after
+from services.reporting.read_models.log.corrections import replacements_at_positions
+from services.reporting.read_models.log.timeline import find_timeline_entry, positions_after
 from thidua.contracts import Event, EventData, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

@@ -42,16 +42,16 @@ from services.portal.papers.layout.dates import format_date
 from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import chair_signature_blocks
 from services.portal.papers.layout.subjects import current_and_former_members, year_subject_if
-from services.reporting.projections.conference import conferences
-from services.reporting.projections.inspections import list_inspections
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.queries.pledge.pledge_queries import (
+from services.reporting.read_models.conference import conferences
+from services.reporting.read_models.inspections import list_inspections
+from services.reporting.read_models.pledge.pledge_queries import (
     Pledge,
     find_campaign_launch,
     find_pledge,
 )
-from services.reporting.queries.reports.report_queries import submitted_reports
-from services.reporting.queries.year.board import read_progress_board
+from services.reporting.read_models.reports.report_queries import submitted_reports
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.year.board import read_progress_board
 from thidua_server.rules.body_names import DOTS
 lazy from services.portal.papers.layout.document_data import DocumentData
 

@@ -27,10 +27,10 @@ from services.portal.papers.layout.body import (
 )
 from services.portal.papers.layout.openings import unit_document_opening
 from services.portal.papers.layout.signatures import signature_block, unit_head_signature
-from services.reporting.queries.pledge.pledge_queries import find_pledge
-from services.reporting.queries.pledge.target_results import carried_over, declining_units
-from services.reporting.queries.reports.report_queries import find_report, submitted_reports
-from services.reporting.queries.seasons import half_year_end
+from services.reporting.read_models.pledge.pledge_queries import find_pledge
+from services.reporting.read_models.pledge.target_results import carried_over, declining_units
+from services.reporting.read_models.reports.report_queries import find_report, submitted_reports
+from services.reporting.read_models.seasons import half_year_end
 from thidua_server.rules.body_names import DOTS
 from thidua_server.rules.pledge import target_applies
 lazy from services.portal.papers.layout.document_data import DocumentData

@@ -5,8 +5,8 @@ from datetime import date
 
 from services.portal.papers.layout.subjects import YEAR
 from services.reporting.engine.projected_entry import read_batch
-from services.reporting.projections.log.corrections import earlier_publications
-from services.reporting.queries.pledge.target_results import (
+from services.reporting.read_models.log.corrections import earlier_publications
+from services.reporting.read_models.pledge.target_results import (
     ReportedValue,
     latest_results,
     reported_values,

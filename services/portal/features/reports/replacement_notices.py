@@ -9,20 +9,20 @@ from services.portal.core.rendering.elements import link
 from services.portal.core.rendering.fragments import Fragment, element, join, separated
 from services.portal.core.signing.findings import Question
 from services.portal.features.reports.report_checks import closed_cycles
-from services.reporting.projections.log.entries import timeline
-from services.reporting.queries.reports.replacements import (
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.reports.replacements import (
     DoubtfulReplacement,
     doubtful_replacements,
     late_withdrawals,
 )
-from services.reporting.queries.reports.report_queries import find_sent_report
+from services.reporting.read_models.reports.report_queries import find_sent_report
 from services.units import queries as units
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua_server.rules.points import sum_for_unit
 lazy from services.portal.core.ledger.ledger import LiveLedger
 lazy from services.portal.core.signing.review_checks import Rehearsed
-lazy from services.reporting.projections.log.corrections import Removal
+lazy from services.reporting.read_models.log.corrections import Removal
 
 _WRONG_CLOCK: Final = (
     "Cũng có thể đồng hồ của một máy bị sai; hãy đối chiếu nội dung trước khi sửa.",

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from services.portal.core.desk.task_seasons import early_year_end_notice
 from services.portal.core.signing.findings import Finding, Information, Question
-from services.reporting.queries.reports.report_queries import submitted_reports
+from services.reporting.read_models.reports.report_queries import submitted_reports
 from services.units.queries import reporting
 from thidua.clock import local_day
 from thidua.contracts import EventData

@@ -9,12 +9,12 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import LogLoadingError, require_found
 from services.portal.core.routing import CYCLE_API, Site
-from services.reporting.queries.registry.unit_queries import find_unit
-from services.reporting.queries.reports.replacements import (
+from services.reporting.read_models.registry.unit_queries import find_unit
+from services.reporting.read_models.reports.replacements import (
     doubtful_replacements,
     late_withdrawals,
 )
-from services.reporting.queries.reports.report_queries import (
+from services.reporting.read_models.reports.report_queries import (
     reports_of_all_periods,
 )
 lazy from services.reporting.engine.rows import Row

@@ -21,13 +21,13 @@ from services.portal.features.reports.report_archive import (
 )
 from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
 from services.portal.papers.layout.provenance import Provenance
-from services.reporting.projections.takedowns import (
+from services.reporting.read_models.scoring.score_queries import list_uploads_of_file, stored_hashes
+from services.reporting.read_models.takedowns import (
     files_taken_down,
     is_file_attached_to_an_event,
     read_entry_takedowns,
 )
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.scoring.score_queries import list_uploads_of_file, stored_hashes
+from services.reporting.read_models.year.cycles import find_cycle
 lazy from services.portal.core.history_cache import ReadModelProvider
 lazy from services.portal.core.ledger.ledger import LiveLedger
 lazy from services.portal.core.rendering.renderer import Renderer

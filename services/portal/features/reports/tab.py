@@ -17,7 +17,7 @@ from services.portal.core.workspace.cells import (
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Part, Tab
 from services.portal.features.reports.figures import PAPER_REPORT_SUMMARY
-from services.reporting.queries.reports.report_queries import find_report
+from services.reporting.read_models.reports.report_queries import find_report
 from services.units.queries import is_scoring_closed
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u

@@ -4,7 +4,7 @@ from typing import Any
 
 from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact
-from services.reporting.projections.log.corrections import item_events, recorded_item_key
+from services.reporting.read_models.log.corrections import item_events, recorded_item_key
 from thidua.contracts import units as u
 from thidua.deciding.namesakes import distinct_name
 from thidua.deciding.registry import Name, name_on

@@ -11,7 +11,7 @@ from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.default_rules import default_regulation, likely_template
 from services.portal.features.rulebook.title_cells import is_title_removed
-from services.reporting.projections.registry.organisations import organisations
+from services.reporting.read_models.registry.organisations import organisations
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.contracts.organisation import UNSAID, Leadership

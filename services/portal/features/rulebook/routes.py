@@ -14,7 +14,7 @@ from services.portal.features.rulebook.deadline_checks import (
     check_missing_deadlines,
 )
 from services.portal.features.rulebook.revision_checks import check_revised_criteria
-from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
+from services.reporting.read_models.rulebook.rules import Rulebook, find_rulebook
 
 
 def _api(site: Site) -> APIRouter:

@@ -9,7 +9,7 @@ from services.portal.core.workspace.cells import Cell, Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.features.rulebook.spare_rows import spare_keys
 from services.portal.papers.layout.names import slug
-from services.reporting.queries.rulebook.issuers import find_issuer
+from services.reporting.read_models.rulebook.issuers import find_issuer
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding.same_name import is_same_name

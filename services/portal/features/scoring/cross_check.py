@@ -9,8 +9,8 @@ from typing import Final, NamedTuple
 from services.portal.core.desk.submissions import Submission, current_reports
 from services.portal.core.field_names import dumped_field
 from services.portal.core.forms.form_parsing import FormInput, row_keys
-from services.reporting.queries.reports.report_queries import submitted_reports
-from services.reporting.queries.scoring.score_queries import find_self_score_sheet
+from services.reporting.read_models.reports.report_queries import submitted_reports
+from services.reporting.read_models.scoring.score_queries import find_self_score_sheet
 from thidua.contracts.rulebook import CriterionV3, parents
 from thidua.contracts.units import CrossCheckRecordedV3, MarkV3
 lazy from services.portal.core.desk.request_context import DeskRequest

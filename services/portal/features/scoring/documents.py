@@ -29,15 +29,15 @@ from services.portal.papers.layout.signatures import (
     unit_head_signature,
 )
 from services.portal.papers.layout.subjects import year_subject_if
-from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.scoring.ranking import (
+from services.reporting.read_models.classes import read_performance_classes
+from services.reporting.read_models.scoring.ranking import (
     RankedUnit,
     Ranking,
     find_ranking,
     ranking_history,
     ranking_versions,
 )
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.scoring.score_queries import (
     Scores,
     find_self_score_sheet,
     has_agreed_scores,
@@ -48,8 +48,8 @@ from services.reporting.queries.scoring.score_queries import (
     read_scoring_version,
     read_unit_scores,
 )
-from services.reporting.queries.scoring.self_scores import read_self_scores
-from services.reporting.queries.scoring.total_parts import parts_beside_reasons
+from services.reporting.read_models.scoring.self_scores import read_self_scores
+from services.reporting.read_models.scoring.total_parts import parts_beside_reasons
 from thidua.contracts.rulebook import CriterionV3, ScoringTableV5, parents
 from thidua.deciding.rule_versions import PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE
 from thidua_server.rules.exemption_text import describe_exemption

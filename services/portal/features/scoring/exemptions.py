@@ -1,9 +1,9 @@
 """The deadlines from which a ranking's new members are exempt."""
 
-from services.reporting.projections.scoring.ranking_reasons import original_exemptions
-from services.reporting.queries.scoring.score_queries import read_exemptions
+from services.reporting.read_models.scoring.ranking_reasons import original_exemptions
+from services.reporting.read_models.scoring.score_queries import read_exemptions
 lazy from services.reporting.engine.snapshot import ReadSnapshot
-lazy from services.reporting.projections.scoring.ranking import Ranking
+lazy from services.reporting.read_models.scoring.ranking import Ranking
 lazy from thidua_server.rules.points import Exemption
 
 

@@ -8,10 +8,10 @@ from typing import Final, Literal, NamedTuple
 
 from services.portal.features.scoring.protests import protest_tasks
 from services.portal.features.scoring.score_reasons import NO_REASON
-from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.recording.records import paper_records_at_positions
-from services.reporting.queries.registry.members import read_leaving_days
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.log.timeline import timeline_entries_at_positions
+from services.reporting.read_models.recording.records import paper_records_at_positions
+from services.reporting.read_models.registry.members import read_leaving_days
+from services.reporting.read_models.scoring.score_queries import (
     ScoredCriterion,
     Scores,
     computed_changes,

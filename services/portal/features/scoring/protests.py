@@ -5,7 +5,7 @@ from decimal import Decimal
 from typing import Any, NamedTuple
 
 from services.portal.core.field_names import dumped_event_field
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.scoring.score_queries import (
     ScoredCriterion,
     Scores,
     read_unit_scores,

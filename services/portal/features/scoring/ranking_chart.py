@@ -11,7 +11,7 @@ from itertools import count
 from math import ceil, floor
 from typing import Final, NamedTuple
 
-lazy from services.reporting.projections.scoring.ranking import RankedUnit
+lazy from services.reporting.read_models.scoring.ranking import RankedUnit
 
 _MAX_INTERVALS: Final = 5
 

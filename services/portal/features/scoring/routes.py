@@ -17,26 +17,26 @@ from services.portal.features.scoring.exemptions import exemptions_of_ranking
 from services.portal.features.scoring.protest_checks import check_protests
 from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.log.timeline import recorded_facts
-from services.reporting.projections.nominations import list_eligibility_results
-from services.reporting.projections.scoring.ranking import (
+from services.reporting.read_models.classes import read_performance_classes
+from services.reporting.read_models.log.timeline import recorded_facts
+from services.reporting.read_models.nominations import list_eligibility_results
+from services.reporting.read_models.recording.record_summary import record_summary
+from services.reporting.read_models.registry.unit_queries import find_unit
+from services.reporting.read_models.scoring.ranking import (
     Ranking,
     find_ranking,
     ranking_versions,
     rulebook_of_ranking,
 )
-from services.reporting.queries.recording.record_summary import record_summary
-from services.reporting.queries.registry.unit_queries import find_unit
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.scoring.score_queries import (
     Scores,
     has_agreed_scores,
     read_unit_scores,
     score_positions,
 )
-from services.reporting.queries.scoring.self_scores import read_self_scores
-from services.reporting.queries.scoring.total_parts import parts_beside_reasons
-from services.reporting.queries.voting.eligibility_at_vote import eligibility_at_the_vote
+from services.reporting.read_models.scoring.self_scores import read_self_scores
+from services.reporting.read_models.scoring.total_parts import parts_beside_reasons
+from services.reporting.read_models.voting.eligibility_at_vote import eligibility_at_the_vote
 from thidua.contracts import wire_names
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject

@@ -25,10 +25,10 @@ from services.portal.features.scoring.score_column import (
     ScoreColumn,
 )
 from services.portal.features.scoring.unit_pages import shown_units, unit_pages
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.queries.scoring.score_queries import read_unit_scores
-from services.reporting.queries.scoring.self_scores import SelfScore, self_score
-from services.reporting.queries.scoring.total_parts import (
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.score_queries import read_unit_scores
+from services.reporting.read_models.scoring.self_scores import SelfScore, self_score
+from services.reporting.read_models.scoring.total_parts import (
     Line,
     TotalPart,
     unlisted_parts,

@@ -19,17 +19,17 @@ from services.reporting.engine.search_tokens import (
     parse_query,
     tokenise,
 )
-from services.reporting.projections.registry.units import clusters
-from services.reporting.projections.registry.year_kinds import cluster_year_kind
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.log.search_queries import (
+from services.reporting.read_models.log.search_queries import (
     FoundEntries,
     find_clusters,
     find_entries,
     find_units,
     has_search_index,
 )
-from services.reporting.queries.registry.members import list_clusters_of_unit
+from services.reporting.read_models.registry.members import list_clusters_of_unit
+from services.reporting.read_models.registry.units import clusters
+from services.reporting.read_models.registry.year_kinds import cluster_year_kind
+from services.reporting.read_models.year.cycles import all_cycles
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import wire_names

@@ -10,7 +10,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import CYCLE_API, Feature, Site
 from services.portal.features.secret_ballots.trustee_page import trustee_pages
-from services.reporting.queries.secret_ballots.secret_queries import (
+from services.reporting.read_models.secret_ballots.secret_queries import (
     SecretElection,
     TrackedVote,
     TrusteeShare,
@@ -18,7 +18,7 @@ from services.reporting.queries.secret_ballots.secret_queries import (
     list_key_generation_messages,
     list_vote_trackers,
 )
-from services.reporting.queries.secret_ballots.tracker_search import (
+from services.reporting.read_models.secret_ballots.tracker_search import (
     MIN_PREFIX_LENGTH,
     TrackerSearch,
     find_tracker,

@@ -8,9 +8,9 @@ from typing import Final
 from services.ballots import queries as ballots
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.forms.form_parsing import FieldError, FormInput, to_form_input
-from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.nominations import list_eligibility_results
-from services.reporting.queries.voting.ballot_queries import list_nominations
+from services.reporting.read_models.conference.conferences import Conference, list_conferences
+from services.reporting.read_models.nominations import list_eligibility_results
+from services.reporting.read_models.voting.ballot_queries import list_nominations
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.credentials import draw_base58

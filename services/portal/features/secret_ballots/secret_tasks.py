@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 from services.ballots import queries as ballots
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.features.secret_ballots.trustee_page import ballot_title, trustee_path
-from services.reporting.queries.secret_ballots.secret_queries import cycles_with_secret_ballots
+from services.reporting.read_models.secret_ballots.secret_queries import cycles_with_secret_ballots
 from thidua.clock import local_day
 from thidua.deciding.duties import subjects_of
 lazy from thidua.contracts.secret_ballots import ElectionDrafted

@@ -10,7 +10,7 @@ from services.portal.core.desk.request_context import ROOT, DeskPages, DeskReque
 from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
-from services.reporting.queries.secret_ballots.secret_queries import (
+from services.reporting.read_models.secret_ballots.secret_queries import (
     SecretElection,
     TrusteeShare,
     find_secret_election,

@@ -19,7 +19,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
-from services.reporting.projections.log.timeline import TimelineEntry, find_timeline_entry
+from services.reporting.read_models.log.timeline import TimelineEntry, find_timeline_entry
 from thidua.contracts import units as u
 from thidua.contracts.base import Reason
 from thidua.contracts.remedies import identifying_fields

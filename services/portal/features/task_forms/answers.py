@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from services.portal.core.desk.submissions import Submission, submissions_at_positions
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.log.timeline import find_timeline_entry
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.log.timeline import find_timeline_entry
 from thidua.contracts import EventData, wire_names
 from thidua.contracts.declared import ABOUT
 lazy from services.portal.core.desk.request_context import DeskRequest

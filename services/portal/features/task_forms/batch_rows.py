@@ -6,7 +6,7 @@ from services.portal.core.desk.display_names import task_title
 from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.core.signing.batches import Batch, is_owed, tasks_that_would_be_accepted
 from services.portal.features.home.idle_chores import chore_of, idle_chores
-from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.read_models.awards.progress_queries import read_award_progress
 from thidua.clock import local_day
 from thidua.contracts.ballots import AwardDecidedV2
 from thidua.contracts.units import CycleOpened

@@ -25,7 +25,7 @@ from services.portal.core.forms.form_parsing import (
 )
 from services.portal.core.signing.activation_question import ACTIVATION_FIELD
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
-from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.read_models.rulebook.rules import find_rulebook
 from thidua.contracts import EventData
 from thidua.contracts.pledges import PledgeDraftedV3
 from thidua.contracts.units import RulebookAdoptedV5

@@ -15,7 +15,7 @@ from services.portal.features.dossiers.dossiers import SECTION_BY_EVENT
 from services.portal.features.secret_ballots.secret_drafts import (
     ELECTION_DRAFTED,
 )
-from services.reporting.projections.log.timeline import find_timeline_entry
+from services.reporting.read_models.log.timeline import find_timeline_entry
 from thidua.contracts import upcast
 from thidua.contracts.ballots import BallotOpened, ConferenceConvened
 from thidua.contracts.remedies import REMEDIES, Remedy

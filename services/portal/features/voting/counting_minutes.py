@@ -11,27 +11,27 @@ from datetime import date
 from typing import Any, Literal
 
 from services.portal.papers.layout.meetings import held_at
-from services.reporting.projections.conference.attendance import (
+from services.reporting.read_models.conference.attendance import (
     AttendanceChange,
     changes_during_ballot,
     conference_at_ballot,
 )
-from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.secret_ballots.secret_queries import (
+from services.reporting.read_models.conference.conferences import Conference, list_conferences
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.read_models.secret_ballots.secret_queries import (
     CheckedTrackers,
     count_voter_confirmed_votes,
     find_secret_election,
     list_key_generation_messages,
     list_vote_trackers,
 )
-from services.reporting.queries.voting.ballot_queries import (
+from services.reporting.read_models.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
 )
-from services.reporting.queries.voting.slips import SlipCount, count_registered, count_slips
+from services.reporting.read_models.voting.slips import SlipCount, count_registered, count_slips
 from thidua.clock import LOCAL, parse_instant
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 lazy from services.portal.papers.layout.document_data import DocumentData

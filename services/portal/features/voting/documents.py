@@ -39,14 +39,14 @@ from services.portal.papers.layout.meetings import (
 from services.portal.papers.layout.names import join_names
 from services.portal.papers.layout.openings import cluster_document_opening
 from services.portal.papers.layout.signatures import person_with_signature, signature_block
-from services.reporting.queries.secret_ballots.secret_queries import registered_units
-from services.reporting.queries.secret_ballots.share_keepers import share_keepers
-from services.reporting.queries.voting.ballot_queries import ballot_summaries
-from services.reporting.queries.voting.conclusion import describe_ballot_outcome
+from services.reporting.read_models.secret_ballots.secret_queries import registered_units
+from services.reporting.read_models.secret_ballots.share_keepers import share_keepers
+from services.reporting.read_models.voting.ballot_queries import ballot_summaries
+from services.reporting.read_models.voting.conclusion import describe_ballot_outcome
 from thidua.clock import parse_instant
 lazy from services.portal.papers.layout.document_data import DocumentData
-lazy from services.reporting.projections.conference.conferences import Conference
-lazy from services.reporting.queries.voting.slips import SlipCount
+lazy from services.reporting.read_models.conference.conferences import Conference
+lazy from services.reporting.read_models.voting.slips import SlipCount
 
 _TEXT_WIDTH_MM: Final = 160
 """The text width between the margins, in millimetres."""

@@ -21,23 +21,23 @@ from services.portal.features.voting.counting_minutes import (
 from services.portal.features.voting.vote_checks import check_blank_votes
 from services.reporting.engine.outdated_marks import OutdatedResult
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.conference.attendance import changes_during_ballot
-from services.reporting.projections.conference.conferences import list_conferences
-from services.reporting.queries.filed_papers import outdated_results_and_papers
-from services.reporting.queries.secret_ballots.secret_queries import upcoming_elections
-from services.reporting.queries.secret_ballots.tracker_search import (
+from services.reporting.read_models.conference.attendance import changes_during_ballot
+from services.reporting.read_models.conference.conferences import list_conferences
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.secret_ballots.secret_queries import upcoming_elections
+from services.reporting.read_models.secret_ballots.tracker_search import (
     MIN_PREFIX_LENGTH,
     find_tracker,
     parse_tracker_prefix,
 )
-from services.reporting.queries.voting.ballot_queries import (
+from services.reporting.read_models.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
     list_ballots,
     list_nominations,
 )
-from services.reporting.queries.voting.slips import count_slips
+from services.reporting.read_models.voting.slips import count_slips
 
 _MAX_QUERY_LENGTH: Final = 200
 

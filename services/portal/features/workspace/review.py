@@ -18,7 +18,7 @@ from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY, Yea
 from services.portal.core.workspace.tabs import Link, PlannedYear
 from services.portal.features.workspace.planned_items import PlannedItem, planned_items
 from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
-from services.reporting.queries.filed_papers import list_filed_papers
+from services.reporting.read_models.filed_papers import list_filed_papers
 lazy from services.portal.core.desk.request_context import DeskPages
 lazy from services.portal.features.workspace.opened_task import OpenedTask
 

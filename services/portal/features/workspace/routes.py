@@ -50,7 +50,7 @@ from services.portal.features.workspace.outdated_warnings import (
 from services.portal.features.workspace.review import events_to_sign, render_review, short_review
 from services.portal.features.workspace.tab_downloads import TabDownload
 from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
-from services.reporting.queries.filed_papers import outdated_results_and_papers
+from services.reporting.read_models.filed_papers import outdated_results_and_papers
 from thidua.clock import WallClock, local_day
 lazy from services.portal.core.forms.form_parsing import FormInput
 lazy from services.portal.core.history_cache import ReadModelProvider

@@ -7,7 +7,7 @@ from decimal import Decimal
 from services.portal.core.rendering.downloads import FileTable, file_text, file_value
 from services.portal.core.rendering.fragments import LINE_BREAK, figure, join, separated
 lazy from services.portal.core.workspace.cells import Cell, Row, Table
-lazy from services.reporting.queries import spreadsheets
+lazy from services.reporting.read_models import spreadsheets
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,7 @@
 
 from services.portal.core.rendering.fragments import Fragment, Part, element, join, separated
 lazy from services.portal.core.rendering.formatting import Formatter
-lazy from services.reporting.queries.progress import Board, PendingStep
+lazy from services.reporting.read_models.progress import Board, PendingStep
 
 
 def outstanding_steps(s: Formatter, board: Board) -> Fragment:

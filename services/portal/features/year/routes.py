@@ -18,33 +18,33 @@ from services.portal.features.year.opening_checks import check_first_years
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.portal.features.year.unfinished_work import check_unfinished_work
 from services.reporting.engine.snapshot import ReadSnapshot
-from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.evidence.file_signatures import read_signature_findings
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.projections.reports.period_reports import list_period_reports
-from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.year.cycles import Cycle, all_cycles, find_cycle
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.dossier_queries import list_dossiers
-from services.reporting.queries.officers.seats import read_officers
-from services.reporting.queries.pledge.pledge_queries import find_campaign_launch
-from services.reporting.queries.progress import Board
-from services.reporting.queries.registry.members import read_leaving_days
-from services.reporting.queries.registry.unit_queries import find_unit
-from services.reporting.queries.reports.report_queries import list_reports, submitted_reports
-from services.reporting.queries.scoring.score_queries import (
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.classes import read_performance_classes
+from services.reporting.read_models.commendations import list_commendations
+from services.reporting.read_models.dossier_queries import list_dossiers
+from services.reporting.read_models.evidence.file_signatures import read_signature_findings
+from services.reporting.read_models.log.entries import snapshot_day
+from services.reporting.read_models.log.timeline import timeline_entries
+from services.reporting.read_models.movement import list_good_practice_examples
+from services.reporting.read_models.officers.seats import read_officers
+from services.reporting.read_models.pledge.pledge_queries import find_campaign_launch
+from services.reporting.read_models.progress import Board
+from services.reporting.read_models.registry.members import read_leaving_days
+from services.reporting.read_models.registry.unit_queries import find_unit
+from services.reporting.read_models.reports.period_reports import list_period_reports
+from services.reporting.read_models.reports.report_queries import list_reports, submitted_reports
+from services.reporting.read_models.rulebook.rules import find_rulebook
+from services.reporting.read_models.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.score_queries import (
     list_evidence_files,
     read_unit_scores,
 )
-from services.reporting.queries.scoring.total_parts import parts_beside_reasons
-from services.reporting.queries.stages import read_stages
-from services.reporting.queries.voting.ballot_queries import list_ballots
-from services.reporting.queries.year.board import read_progress_board
-from services.reporting.queries.year.milestones import Milestone, list_milestones
+from services.reporting.read_models.scoring.total_parts import parts_beside_reasons
+from services.reporting.read_models.stages import read_stages
+from services.reporting.read_models.voting.ballot_queries import list_ballots
+from services.reporting.read_models.year.board import read_progress_board
+from services.reporting.read_models.year.cycles import Cycle, all_cycles, find_cycle
+from services.reporting.read_models.year.milestones import Milestone, list_milestones
 
 RECENT_EVENTS_SHOWN = 10
 

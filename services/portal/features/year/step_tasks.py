@@ -9,7 +9,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 lazy from services.portal.core.desk.tasks import Task
-lazy from services.reporting.queries.progress import BoardRow, Cell
+lazy from services.reporting.read_models.progress import BoardRow, Cell
 
 _EVENT_BY_STEP: Final = {
     "registration": (u.ParticipationRegistered.word(), None),

@@ -7,8 +7,8 @@ from services.portal.core.desk.tasks import available_tasks, publisher_source_ur
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Question
 from services.portal.features.year.step_tasks import STEP_EVENTS, STEP_OF_EVENT, task_for_step
-from services.reporting.queries.year.board import read_progress_board
-from services.reporting.queries.year.milestones import list_milestones
+from services.reporting.read_models.year.board import read_progress_board
+from services.reporting.read_models.year.milestones import list_milestones
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleClosed
 lazy from services.portal.core.desk.request_context import DeskRequest

@@ -22,9 +22,9 @@ from services.portal.importing.tables.captions import periods_in
 from services.portal.importing.tables.cells import Problem
 from services.portal.importing.tables.titles import years_in
 from services.portal.importing.tables.values import parse_references
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.registry.imported_awards import list_imported_awards
-from services.reporting.projections.registry.year_kinds import is_among_schools
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.registry.imported_awards import list_imported_awards
+from services.reporting.read_models.registry.year_kinds import is_among_schools
 from thidua.clock import local_day
 from thidua.contracts import EventData, taken_by, wire_names
 from thidua.contracts import units as u

@@ -9,8 +9,8 @@ from typing import Any, Final
 
 from sqlalchemy import select
 
-from services.reporting.projections.log.entries import timeline
-from services.reporting.queries.secret_ballots.secret_queries import list_secret_vote_positions
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.secret_ballots.secret_queries import list_secret_vote_positions
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import wire_names

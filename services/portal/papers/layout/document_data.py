@@ -11,33 +11,33 @@ from services.portal.papers.layout.blocks import DraftingInstruction
 from services.portal.papers.layout.dates import to_day
 from services.portal.papers.layout.details import Details
 from services.portal.papers.layout.names import join_names
-from services.reporting.projections.conference.conferences import cluster_report
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.recording.offices import Office, find_office
-from services.reporting.projections.recording.records import day_of_entry
-from services.reporting.projections.rulebook.rules import (
+from services.reporting.read_models.awards.award_queries import Award, read_awards
+from services.reporting.read_models.conference.conferences import cluster_report
+from services.reporting.read_models.log.entries import last_arrival_time
+from services.reporting.read_models.officers.leadership import acting_officers
+from services.reporting.read_models.pledge.pledge_queries import PledgeTarget, last_pledge_year
+from services.reporting.read_models.recording.offices import Office, find_office
+from services.reporting.read_models.recording.records import day_of_entry
+from services.reporting.read_models.registry.members import (
+    day_within_year,
+    list_year_members,
+)
+from services.reporting.read_models.registry.unit_queries import UnitNameLookup, get_name_lookup
+from services.reporting.read_models.rulebook.issuers import Issuer, awarding_bodies_by_title
+from services.reporting.read_models.rulebook.rules import (
     Rulebook,
     cycle_regulation,
     find_rulebook,
     rulebooks,
 )
-from services.reporting.projections.scoring.ranking import (
+from services.reporting.read_models.scoring.ranking import (
     Ranking,
     find_ranking,
     ranking_history,
     rulebook_of_ranking,
 )
-from services.reporting.projections.year.cycles import steps
-from services.reporting.queries.awards.award_queries import Award, read_awards
-from services.reporting.queries.pledge.pledge_queries import PledgeTarget, last_pledge_year
-from services.reporting.queries.registry.members import (
-    day_within_year,
-    list_year_members,
-)
-from services.reporting.queries.registry.unit_queries import UnitNameLookup, get_name_lookup
-from services.reporting.queries.rulebook.issuers import Issuer, awarding_bodies_by_title
-from services.reporting.queries.voting.ballot_queries import list_nominations
+from services.reporting.read_models.voting.ballot_queries import list_nominations
+from services.reporting.read_models.year.cycles import steps
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject

@@ -5,9 +5,9 @@ from contextlib import closing
 
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.papers.layout.document_data import DocumentData
-from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.registry.units import authorities
 from services.reporting.projector.as_of import replay_excerpt
+from services.reporting.read_models.log.entries import timeline
+from services.reporting.read_models.registry.units import authorities
 lazy from services.reporting.engine.projected_entry import ProjectedEntry
 
 

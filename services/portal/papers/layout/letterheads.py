@@ -5,11 +5,11 @@ from datetime import date
 from services.portal.papers.layout.blocks import Letterhead, place_and_date
 from services.portal.papers.layout.names import slug
 from services.portal.papers.layout.signers import symbol_by_name
-from services.reporting.projections.recording.offices import (
+from services.reporting.read_models.recording.offices import (
     find_authority_office,
     find_office_place,
 )
-from services.reporting.projections.registry.letterheads import letterhead
+from services.reporting.read_models.registry.letterheads import letterhead
 from thidua.clock import local_day
 from thidua.deciding.same_name import is_same_name
 from thidua_server.rules.body_names import SHORT_BLANK, parent_by_name

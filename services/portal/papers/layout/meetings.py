@@ -9,8 +9,8 @@ from services.portal.papers.layout.dates import NO_TIME, format_date, format_tim
 from services.portal.papers.layout.letterheads import cluster_letterhead
 from services.portal.papers.layout.signatures import person_with_signature
 lazy from services.portal.papers.layout.document_data import DocumentData
-lazy from services.reporting.projections.conference.attendance import AttendanceChange
-lazy from services.reporting.projections.conference.conferences import Conference
+lazy from services.reporting.read_models.conference.attendance import AttendanceChange
+lazy from services.reporting.read_models.conference.conferences import Conference
 
 
 def held_at(conference: Conference) -> str | None:

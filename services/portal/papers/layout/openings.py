@@ -30,7 +30,7 @@ from services.portal.papers.layout.letterheads import (
     unit_letterhead,
 )
 from services.portal.papers.layout.signatures import issuer_signer
-from services.reporting.projections.conference.conferences import cluster_report
+from services.reporting.read_models.conference.conferences import cluster_report
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 _SUBMISSION: Final = "TTr"

@@ -3,10 +3,10 @@
 from collections.abc import Collection
 
 from services.portal.papers.layout.blocks import Paragraph
-from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.scoring.ranking import ranking_history
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.queries.voting.ballot_queries import find_ballot_summary
+from services.reporting.read_models.conference.conferences import conferences
+from services.reporting.read_models.scoring.ranking import ranking_history
+from services.reporting.read_models.voting.ballot_queries import find_ballot_summary
+from services.reporting.read_models.voting.outdated import outdated_results
 lazy from services.portal.papers.layout.document_data import DocumentData
 lazy from services.reporting.engine.outdated_marks import OutdatedResult
 

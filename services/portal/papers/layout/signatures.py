@@ -13,7 +13,7 @@ from services.portal.papers.layout.signers import (
     signer_for,
     statutory_head,
 )
-from services.reporting.queries.pledge.pledge_queries import find_signer_role
+from services.reporting.read_models.pledge.pledge_queries import find_signer_role
 from thidua_server.rules.body_names import DOTS, signer_title_for_organisation
 lazy from services.portal.papers.layout.document_data import DocumentData
 

@@ -8,7 +8,7 @@ that listing the documents is fast.
 from collections.abc import Iterable
 from typing import Final
 
-from services.reporting.queries.year.audiences import list_participants
+from services.reporting.read_models.year.audiences import list_participants
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 YEAR: Final = "ca-nam"

@@ -9,10 +9,10 @@ from services.portal.papers.layout.dates import to_day
 from services.portal.papers.layout.legal_bases import decision_number
 from services.portal.papers.layout.letterheads import issuing_place
 from services.portal.papers.layout.signatures import issuer_signer
-from services.reporting.projections.commendations import Commendation, list_commendations
-from services.reporting.projections.log.corrections import items_in_order
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.awards.award_queries import Award, read_awards
+from services.reporting.read_models.awards.award_queries import Award, read_awards
+from services.reporting.read_models.commendations import Commendation, list_commendations
+from services.reporting.read_models.log.corrections import items_in_order
+from services.reporting.read_models.year.cycles import all_cycles
 from thidua.contracts import ballots as b
 from thidua.contracts.commendations import CommendationDecided
 from thidua_server.rules.body_names import DOTS, SHORT_BLANK

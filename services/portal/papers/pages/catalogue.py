@@ -30,11 +30,11 @@ from services.portal.papers.layout.details import Details
 from services.portal.papers.layout.document_data import DocumentData
 from services.portal.papers.layout.outdated import outdated_warnings
 from services.portal.papers.pages import versions
-from services.reporting.projections.commendations import commendations
-from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.inspections import inspections
-from services.reporting.projections.pledge.pledges import launches
-from services.reporting.projections.year.cycles import steps
+from services.reporting.read_models.commendations import commendations
+from services.reporting.read_models.conference.conferences import conferences
+from services.reporting.read_models.inspections import inspections
+from services.reporting.read_models.pledge.pledges import launches
+from services.reporting.read_models.year.cycles import steps
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 

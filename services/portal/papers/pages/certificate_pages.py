@@ -27,7 +27,7 @@ from services.portal.papers.pages.award_certificates import (
     conferred_awards,
 )
 from services.portal.papers.pages.downloads import download
-from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.read_models.year.cycles import find_cycle
 from thidua.contracts.subject import parse_subject
 
 _CERTIFICATES: Final = "/in-bang-khen"

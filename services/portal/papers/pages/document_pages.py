@@ -27,11 +27,11 @@ from services.portal.papers.pages.details_form import details_form
 from services.portal.papers.pages.dossier import build_dossier, missing_documents
 from services.portal.papers.pages.downloads import Typed, download
 from services.portal.papers.pages.files import file_extensions, render_file
-from services.reporting.projections.evidence.file_signatures import read_signature_findings
-from services.reporting.projections.evidence.signed_papers import list_signed_documents
-from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.evidence.file_signatures import read_signature_findings
+from services.reporting.read_models.evidence.signed_papers import list_signed_documents
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.year.cycles import find_cycle
 lazy from services.archive.store import SealedLog
 lazy from services.portal.core.routing import Site
 lazy from services.reporting.engine.snapshot import ReadSnapshot

@@ -17,17 +17,17 @@ from services.portal.papers.layout.blocks import (
 from services.portal.papers.layout.packing import reproducible_zip
 from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
 from services.portal.papers.pages.files import File, render_files
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.rulebook.requirements import (
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.dossier_queries import list_dossiers
+from services.reporting.read_models.log.entries import last_arrival_time
+from services.reporting.read_models.registry.organisations import read_cluster_terminology
+from services.reporting.read_models.registry.unit_queries import get_name_lookup
+from services.reporting.read_models.rulebook.requirements import (
     missing_required_documents,
     required_documents,
 )
-from services.reporting.projections.takedowns import files_taken_down
-from services.reporting.queries.awards.award_queries import read_awards
-from services.reporting.queries.dossier_queries import list_dossiers
-from services.reporting.queries.registry.unit_queries import get_name_lookup
-from services.reporting.queries.scoring.score_queries import list_uploads_of_file
+from services.reporting.read_models.scoring.score_queries import list_uploads_of_file
+from services.reporting.read_models.takedowns import files_taken_down
 from thidua.contracts.subject import parse_subject
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 lazy from services.portal.papers.layout.details import Details

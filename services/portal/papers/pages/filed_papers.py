@@ -15,8 +15,8 @@ from services.portal.papers.layout.history import data_at_positions, source_posi
 from services.portal.papers.layout.statements import Statements, read_statements
 from services.portal.papers.layout.subjects import YEAR
 from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult, TextChange
-from services.reporting.projections.typing_errors import list_typing_errors
-from services.reporting.queries.filed_papers import list_filed_papers
+from services.reporting.read_models.filed_papers import list_filed_papers
+from services.reporting.read_models.typing_errors import list_typing_errors
 lazy from services.portal.features.awards.proposal_documents import build_award_proposal_letter
 lazy from services.portal.features.conference.minutes import conference_minutes
 lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache

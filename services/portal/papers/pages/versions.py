@@ -2,10 +2,10 @@
 
 from collections.abc import Iterable
 
-from services.reporting.projections.log.corrections import replacements_at_positions
-from services.reporting.projections.scoring.ranking import Ranking, find_ranking
-from services.reporting.projections.voting.outdated import annulled_proposal_positions
-from services.reporting.queries.reports.report_queries import list_reports
+from services.reporting.read_models.log.corrections import replacements_at_positions
+from services.reporting.read_models.reports.report_queries import list_reports
+from services.reporting.read_models.scoring.ranking import Ranking, find_ranking
+from services.reporting.read_models.voting.outdated import annulled_proposal_positions
 lazy from services.portal.papers.layout.document_data import DocumentData
 
 

@@ -30,7 +30,7 @@ from services.portal.core.history_cache import (
 )
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
-from services.reporting.projections.log.entries import timeline
+from services.reporting.read_models.log.entries import timeline
 from services.reporting.settings import ArchiveReaderSettings
 from tests.portal.site.crawler import ALIKE, kind_of
 from tests.portal.support.html import Page

@@ -9,8 +9,8 @@ import pytest
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.year.cycles import all_cycles
 from tests.notifications.service import Service
 from tests.portal.papers.pages.changed_year import (
     CYCLE,

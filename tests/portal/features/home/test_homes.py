@@ -9,8 +9,8 @@ import pytest
 
 from services.portal.core.desk import tasks as task_module
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.year.cycles import all_cycles
 from services.tools.demo.format import read_scenario
 from tests.bench.province import AUTHORITY as DEPARTMENT
 from tests.bench.province import province_scenario

@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.year.cycles import all_cycles
 from tests.portal.features.hand_over.elected import after_conference
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, text_of
 from tests.support.clock import LAST_YEAR

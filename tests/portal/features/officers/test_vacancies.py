@@ -12,7 +12,7 @@ import pytest
 import time_machine
 
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.read_models.officers.leadership import acting_officers
 from tests.portal.features.officers.vacancies import NAMED_ON, UNITS, Script, Tenure, Year, morning
 from tests.portal.features.workspace.office import CYCLE
 from tests.portal.support.open_desk import AUTHORITY

@@ -10,7 +10,7 @@ import lxml.html
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.queries.officers.seats import read_seats
+from services.reporting.read_models.officers.seats import read_seats
 from tests.notifications.service import Service
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, text_of
 from tests.portal.following.clerk import links_to_follow

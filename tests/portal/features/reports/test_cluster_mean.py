@@ -5,7 +5,7 @@ from decimal import Decimal
 import pytest
 
 from services.portal.features.reports.figures import ReportedFigure
-from services.reporting.queries.pledge.pledge_queries import PledgeTarget
+from services.reporting.read_models.pledge.pledge_queries import PledgeTarget
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@
 import pytest
 
 from services.portal.features.reports.figures import comparable_code
-from services.reporting.queries.pledge.pledge_queries import PledgeTarget
+from services.reporting.read_models.pledge.pledge_queries import PledgeTarget
 from tests.portal.features.workspace.office import SET_UP, UNITS, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY
 from tests.support import clock

@@ -7,7 +7,7 @@ import httpx
 import pytest
 lazy from sqlalchemy import Engine
 
-from services.reporting.queries.secret_ballots.tracker_search import MIN_PREFIX_LENGTH
+from services.reporting.read_models.secret_ballots.tracker_search import MIN_PREFIX_LENGTH
 from services.reporting.settings import ArchiveReaderSettings
 from tests.ballots.secret_ballots.phieu_kin import NAME, VOTED, is_open
 from tests.ballots.year_2020 import UNITS, accept

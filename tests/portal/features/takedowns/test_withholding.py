@@ -10,8 +10,8 @@ from html import unescape
 import pytest
 
 from services.reporting.engine.withholding import WITHHELD
-from services.reporting.projections.catalogue import ALL
 from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.read_models.catalogue import ALL
 from tests.portal.features.takedowns.withheld_year import (
     MARKER,
     REASON,

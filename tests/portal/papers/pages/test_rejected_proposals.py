@@ -4,9 +4,9 @@ import pytest
 
 from services.portal.papers.layout.legal_bases import decision_number
 from services.reporting.engine.snapshot import read_snapshot
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.queries.authority_work import count_pending_authority_tasks
-from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.read_models.authority_work import count_pending_authority_tasks
+from services.reporting.read_models.awards.award_queries import read_awards
+from services.reporting.read_models.year.cycles import all_cycles
 from tests.portal.papers.pages.changed_year import (
     CYCLE,
     PAPERS,

@@ -8,7 +8,7 @@ from services.portal.core.desk.task_seasons import early_conference_notice
 from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.step import Screen, Step
-from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.read_models.scoring.ranking import find_ranking
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 lazy from services.portal.core.workspace.cells import Cell

@@ -10,7 +10,7 @@ from services.portal.features.conference.conference import OFFICES, item_key
 from services.portal.features.conference.steps import paper_slips, secret_ballot
 from services.portal.features.conference.steps.step import Screen, Step
 from services.portal.features.conference.vote_cells import question_title
-from services.reporting.queries.voting.ballot_queries import find_ballot_summary
+from services.reporting.read_models.voting.ballot_queries import find_ballot_summary
 from thidua.contracts import ballots as b
 from thidua.contracts.secret_ballots import ElectionDrafted
 from thidua.words.codes import Word

@@ -30,7 +30,7 @@ lazy from services.portal.core.desk.task_seasons import EarlyNotice
 lazy from services.portal.core.ledger.ledger import LiveLedger
 lazy from services.portal.core.signing.findings import Question
 lazy from services.portal.core.workspace.draft import Draft
-lazy from services.reporting.projections.scoring.ranking import Ranking
+lazy from services.reporting.read_models.scoring.ranking import Ranking
 lazy from thidua.contracts import EventData
 lazy from thidua.contracts.pledges import PledgeDraftedV3, Target
 lazy from thidua.contracts.secret_ballots import ElectionDrafted

@@ -14,7 +14,7 @@ from services.portal.features.workspace.review import events_to_sign
 from services.portal.features.workspace.routes import load_year_editor, plan_draft
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.pages.catalogue import available_documents, build_document
-from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.read_models.officers.officers import officer_steps
 from tests.portal.features.workspace.correcting import finished_year as finished
 from tests.portal.features.workspace.correcting.finished_year import CHAIR, RECORDER, UNITS
 from tests.portal.features.workspace.office import (

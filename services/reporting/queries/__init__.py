@@ -1,1 +1,0 @@
-"""The named queries through which other services read the read models."""

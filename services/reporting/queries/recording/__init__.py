@@ -1,1 +1,0 @@
-"""Queries about recording on a unit's behalf."""
