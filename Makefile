@@ -32,9 +32,9 @@ LONG_RUNS := THIDUA_RULES=300 THIDUA_SWEEP=each THIDUA_MUTATIONS=300 THIDUA_ACTI
 LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
   tests/audit/test_administrative_events.py tests/audit/test_honest_operator.py \
   tests/system/test_judge_activation.py tests/system/test_examples.py tests/door/test_mutations.py tests/door/test_openapi.py tests/door/test_accepted_events_verify.py tests/portal/features/corrections/test_remedies.py \
-  tests/portal/features/workspace/correcting tests/shared/voting/test_belenios_tool.py tests/tools/running/serve/test_serve.py tests/tools/running/serve/test_alarm.py \
-  tests/tools/running/serve/test_door_key.py tests/tools/running/serve/test_procedures.py tests/tools/running/serve/test_damage.py tests/tools/running/serve/test_root_key.py \
-  tests/tools/running/serve/test_lost_machine.py tests/tools/restoring/repair/test_torn_transactions.py
+  tests/portal/features/workspace/correcting tests/shared/voting/test_belenios_tool.py tests/tools/running/test_serve.py tests/tools/running/test_alarm.py \
+  tests/tools/running/test_door_key.py tests/tools/running/test_procedures.py tests/tools/running/test_damage.py tests/tools/running/test_root_key.py \
+  tests/tools/running/test_lost_machine.py tests/tools/restoring/repair/test_torn_transactions.py
 
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }

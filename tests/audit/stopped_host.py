@@ -11,7 +11,7 @@ from services.archive.signer import parse_checkpoint_signer
 from services.archive.store import PUBLIC, Archive, SealedLog
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.installation.new_log import write_genesis_record
-from services.tools.running.log_app import app
+from services.tools.log_app import app
 from tests.audit.copies import Copy
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity

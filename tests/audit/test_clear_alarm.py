@@ -13,7 +13,7 @@ lazy from click.testing import Result
 
 from services.archive.store import ALARMS, Archive, SealedLog
 from services.common.installation.home_folder import RECORD
-from services.tools.running.log_app import app
+from services.tools.log_app import app
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError

@@ -13,8 +13,8 @@ from typer.testing import CliRunner
 
 from services.archive.snapshot import ArchiveSnapshot
 from services.archive.store import Archive
+from services.tools import log_app
 from services.tools.installation.new_log import write_genesis_record
-from services.tools.running import log_app
 from tests.audit.served_archive import site
 from tests.audit.zipped import repacked_zip, served_zip
 from thidua.audit.authentic import Authenticity

@@ -15,7 +15,7 @@ from services.common.installation.home_folder import RECORD
 from services.tools.demo.results import write_trust_policy
 from services.tools.demo.sandbox import JUDGES, Sandbox
 from services.tools.installation.runtime.processes import System
-from services.tools.running.log_app import app
+from services.tools.log_app import app
 from tests.audit.restoring import kept
 from tests.audit.restoring import restored as written
 from tests.support.servers import own_redis

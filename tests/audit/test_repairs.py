@@ -11,7 +11,7 @@ from tests.audit.attacks import declare_restore
 from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, at, payload
 from tests.audit.resending import PRESENT, before, play, publish, restore_to_before, vote
-from tests.tools.running.serve.running import succeeded, thidua
+from tests.tools.running.running import succeeded, thidua
 from thidua.audit.repair.comparison import SKIPPED, UNORDERED
 from thidua.audit.review import PublisherEvidence
 from thidua.audit.verdict import format_verdict

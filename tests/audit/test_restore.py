@@ -15,8 +15,8 @@ lazy from click.testing import Result
 from services.backups.verified_log import NotRestoredError, verify_for_restore
 from services.common.installation.home_folder import RECORD
 from services.tools.demo.sandbox import JUDGES
+from services.tools.log_app import app
 from services.tools.restoring.steps.restore_log import inspect_redis
-from services.tools.running.log_app import app
 from tests.audit.restoring import NOW, N, kept, restored, run
 from thidua.audit.rejudging import Rejudging
 from thidua.log import read_entry

@@ -26,7 +26,7 @@ from services.common.installation.redis_connection import open_full_log_reader
 from services.door.door import Door
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.trimmed_entries import project_trimmed_entries
-from services.tools.running.log_app import app
+from services.tools.log_app import app
 from services.units.domain import JUDGE
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from tests.support.empty_read_models import start_projector

@@ -15,7 +15,7 @@ from tests.portal.screenshots import open_page
 from tests.portal.support.sitting import open_key
 from tests.portal.support.table_files import DOWN, xlsx
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, Served
+from tests.tools.running.running import AUTHORITY, IDENTITY, Served
 from thidua.signing import SigningKey
 lazy from tests.bench.figures import Report
 

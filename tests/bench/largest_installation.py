@@ -12,7 +12,7 @@ from tests.bench import scored_cluster
 from tests.portal.features.workspace.office import ANSWERS, CYCLE, SET_UP, cluster_events
 from tests.support.paths import ROOT
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served
+from tests.tools.running.running import AUTHORITY, IDENTITY, ORIGIN, Served
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts import service_of
 from thidua.signing import SigningKey

@@ -5,7 +5,7 @@ import shutil
 
 from tests.deploy.proof import require
 from tests.deploy.stack import Stack, StackError
-from tests.tools.running.serve.running import IDENTITY, ORIGIN, Served, entry, succeeded
+from tests.tools.running.running import IDENTITY, ORIGIN, Served, entry, succeeded
 lazy from tests.deploy.steps import Steps
 
 

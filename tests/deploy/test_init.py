@@ -11,7 +11,7 @@ from typer.testing import CliRunner
 
 from services.common.installation.home_folder import RECORD
 from services.tools.installing.init import init
-from services.tools.running.log_app import app as log_app
+from services.tools.log_app import app as log_app
 from thidua_server.service.embedded_redis import free_port
 
 ORIGIN = "so.test/p0"

@@ -19,7 +19,7 @@ from services.tools.installing.init import init
 from services.tools.keys.redis_access import grant
 from services.tools.monitoring.doctor import doctor
 from services.tools.monitoring.status import parked_list
-from services.tools.running.serve.commands import serve
+from services.tools.running.commands import serve
 from tests.deploy.stack import DEPLOY, IN_VOLUMES, variables
 from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua_server.service.app import ServiceSettings

@@ -14,7 +14,7 @@ from tests.docs.markdown_pages import ROOT, blocks, text
 from tests.docs.transcripts import examples, is_shown
 from tests.support.waiting import PATIENCE, wait_until
 from tests.system.running_demo import ENVIRONMENT, running_demo
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
+from tests.tools.running.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
 
 SITE = "http://127.0.0.1:8080"
 """The address in the manual, which stands for that of the test's own site."""

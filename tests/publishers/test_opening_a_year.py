@@ -13,7 +13,7 @@ import thidua
 from tests.audit.every_command import audit_with_every_command
 from tests.support.paths import ROOT
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.running import Served
+from tests.tools.running.running import Served
 from thidua import events
 
 pytestmark = pytest.mark.system

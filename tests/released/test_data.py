@@ -15,7 +15,7 @@ from services.common.access.mode import read_mode
 from services.common.installation.kept_judge import is_judge_kept
 from services.tools.installation.runtime.processes import System
 from services.tools.installation.runtime.proxy import serve_proxy
-from services.tools.running.log_app import app
+from services.tools.log_app import app
 from tests.released.breaks import covers
 from tests.released.drafts import request_draft
 from tests.released.links import media_type

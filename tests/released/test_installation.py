@@ -16,7 +16,7 @@ from services.tools.restoring.commit_point_commands import app as commit_point_c
 from tests.released.opened import releases_with, unpacked
 from tests.support.servers import own_redis
 from tests.tools.backing_up.houses import RUN, restored
-from tests.tools.running.serve.running import Served
+from tests.tools.running.running import Served
 from thidua.clock import from_ms
 
 WITHOUT_STORED_MODE = "0.3.0"

@@ -12,7 +12,7 @@ from services.notifications.letters import welcome_letter
 from services.notifications.outbox import enqueue
 from services.notifications.store import Store
 from tests.support.clock import real_now
-from tests.tools.running.serve.running import IDENTITY, Served, succeeded
+from tests.tools.running.running import IDENTITY, Served, succeeded
 from thidua_server.service.bucket import Bucket, BucketAddress
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 

@@ -51,7 +51,7 @@ ALWAYS_BOTH_LANGUAGES = (
     # Files, alerts and statements, whose reader has chosen no language.
     "services/tools/auditing/exporting.py",
     "services/caretaker/alerts/message.py",
-    "services/tools/running/serve/systemd.py",
+    "services/tools/running/systemd.py",
     "shared/thidua/voting/setup.py",
     "shared/thidua/refusals/fact_steps.py",
 )

@@ -18,8 +18,8 @@ from services.tools.installation.served.data_folder import DataFolder
 from services.tools.installation.served.settings import operator_environment
 from tests.support.paths import ROOT
 from tests.support.waiting import PATIENCE
-from tests.tools.running.serve import running
-from tests.tools.running.serve.running import Served
+from tests.tools.running import running
+from tests.tools.running.running import Served
 
 LAYOUTS = ("serve", "compose")
 PROGRAM = running.THIDUA

@@ -12,8 +12,8 @@ from services.backups.retention import BackupName
 from services.tools.restoring.steps.newer_backups import describe_newer_backup
 from tests.notifications.receivers import webhook_receiver
 from tests.support import waiting
-from tests.tools.running.serve.recovery import record_new_unit, root_publisher
-from tests.tools.running.serve.running import IDENTITY, Served, entry, succeeded
+from tests.tools.running.recovery import record_new_unit, root_publisher
+from tests.tools.running.running import IDENTITY, Served, entry, succeeded
 
 BACKUPS = 5
 ALERT_SECONDS = 300

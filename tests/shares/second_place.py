@@ -8,10 +8,10 @@ from datetime import datetime
 from tests.door.evidence.files import pdf
 from tests.support.waiting import wait_until
 from tests.tools.backing_up.houses import CYCLE
-from tests.tools.running.serve import two_machines as office
-from tests.tools.running.serve.recovery import record, root_publisher
-from tests.tools.running.serve.reporting_year import unit_of
-from tests.tools.running.serve.running import succeeded, thidua
+from tests.tools.running import two_machines as office
+from tests.tools.running.recovery import record, root_publisher
+from tests.tools.running.reporting_year import unit_of
+from tests.tools.running.running import succeeded, thidua
 from thidua.client.door_client import DoorClient
 from thidua.client.uploads import EvidenceClient
 

@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 
 from services.caretaker.health.assessment import HealthSnapshot, assess_health
 from services.tools.demo.log_reading import read_entries
-from services.tools.running.log_app import app
+from services.tools.log_app import app
 from tests.docs.markdown_pages import ROOT, text
 from tests.support.waiting import judged, wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit

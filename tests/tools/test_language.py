@@ -9,10 +9,10 @@ import pytest
 
 from services.archive.trimming import NotTrimmedError
 from services.backups.verified_log import NotRestoredError, load_trust_policy
+from services.tools.installing.judge_version import VersionNotActivatedError, _describe_changes
 from services.tools.installing.setup.invitations import setup_link_lines
 from services.tools.keys.authority_keys import KeyNotRegisteredError
 from services.tools.restoring.steps.clear_alarm import AlarmNotClearedError
-from services.tools.running.judge_version import VersionNotActivatedError, _describe_changes
 from thidua.audit.checks import Result, Verdict
 from thidua.audit.verifying import policy_in
 from thidua.cli.answers import fail

@@ -1,1 +1,1 @@
-"""Running an installation on one machine, and the operator's commands on a running log."""
+"""``thidua serve`` and ``thidua admin``: running an installation on one machine."""

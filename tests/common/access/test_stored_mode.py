@@ -11,9 +11,9 @@ from services.common.access.settings import AccessSettings
 from services.tools.installation.provisioning.secrets_folder import SecretsFolder
 from services.tools.installation.served.data_folder import DataFolder
 from services.tools.installation.served.settings import read_settings
+from services.tools.log_app import app as log_commands
 from services.tools.restoring.steps.restored_access import restored_mode
-from services.tools.running.log_app import app as log_commands
-from services.tools.running.serve.access import choose_mode, settle_mode
+from services.tools.running.access import choose_mode, settle_mode
 from tests.released.opened import unpacked
 from thidua.errors import SettingsError
 

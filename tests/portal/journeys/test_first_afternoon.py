@@ -18,7 +18,7 @@ from tests.portal.journeys import office_files as office
 from tests.portal.journeys.user import POLLING, User, set_up
 from tests.support.clock import this_year
 from tests.support.waiting import PATIENCE
-from tests.tools.running.serve.running import Served, thidua
+from tests.tools.running.running import Served, thidua
 
 pytestmark = pytest.mark.page
 

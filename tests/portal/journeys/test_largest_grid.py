@@ -17,7 +17,7 @@ from tests.portal.features.workspace.grid_page import (
 from tests.portal.support.review_questions import confirm_all
 from tests.portal.support.sitting import open_key
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served
+from tests.tools.running.running import AUTHORITY, IDENTITY, ORIGIN, Served
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts import service_of
 from thidua.signing import SigningKey

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.portal.journeys import school_bloc
 from tests.portal.journeys.user import POLLING, User
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.running import Served
+from tests.tools.running.running import Served
 
 pytestmark = pytest.mark.page
 

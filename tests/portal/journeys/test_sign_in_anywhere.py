@@ -10,8 +10,8 @@ from playwright.sync_api import expect
 
 from tests.portal.support.joining import begin_replacing, enter_code, join, save_code, sign_at_desk
 from tests.shared.server.browser.sign_in_codes import derive_key, secret_of
-from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
-from tests.tools.running.serve.running import IDENTITY, ORIGIN, Served, succeeded
+from tests.tools.running.recovery import record, record_new_unit, root_publisher
+from tests.tools.running.running import IDENTITY, ORIGIN, Served, succeeded
 from thidua.client.invitation_link import InvitationLink
 
 pytestmark = pytest.mark.page

@@ -15,7 +15,7 @@ from tests.portal.journeys.user import POLLING, User, set_up
 from tests.portal.staff_honours import example
 from tests.portal.support.review_questions import confirm_all
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.running import Served, succeeded, thidua
+from tests.tools.running.running import Served, succeeded, thidua
 
 pytestmark = pytest.mark.page
 

@@ -10,9 +10,9 @@ import thidua
 from tests.docs.markdown_pages import python_blocks
 from tests.support.waiting import until
 from tests.tools.backing_up.houses import CYCLE
-from tests.tools.running.serve.recovery import record, root_publisher
-from tests.tools.running.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
-from tests.tools.running.serve.running import Served, succeeded
+from tests.tools.running.recovery import record, root_publisher
+from tests.tools.running.reporting_year import THIS_RELEASE, prepare_year, unit_of
+from tests.tools.running.running import Served, succeeded
 from thidua.client.feed import Feed
 from thidua.client.identity import Identity
 from thidua.refusals import problem

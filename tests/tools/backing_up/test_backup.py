@@ -49,7 +49,7 @@ from services.caretaker.health.assessment import PROCESSES
 from services.common.installation.home_folder import RECORD
 from services.door.evidence.store import SPOOL_FOLDER, FolderStore
 from services.tools.monitoring.status import status
-from services.tools.running.trim_log import count_backed_up_entries
+from services.tools.restoring.log_repairs.trim_log import count_backed_up_entries
 from tests.support.clock import real_now
 from tests.support.languages import assert_only
 from tests.tools.backing_up.houses import Played, own_redis, restored

@@ -1,4 +1,4 @@
-"""The encrypted copy of the keys. ``tests/tools/running/serve/test_root_key.py`` checks and restores a backup with one."""
+"""The encrypted copy of the keys. ``tests/tools/running/test_root_key.py`` checks and restores a backup with one."""
 
 import json
 import os

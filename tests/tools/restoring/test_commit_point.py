@@ -16,9 +16,9 @@ from services.backups.checking import verify_backup
 from services.backups.redis_state import PendingEvent
 from services.door.evidence.store import FolderStore
 from services.tools.demo.sandbox import sandbox
+from services.tools.log_app import app as log_commands
 from services.tools.restoring.commit_point_commands import app as commit_point_commands
 from services.tools.restoring.steps.committed_restore import without_logged_events
-from services.tools.running.log_app import app as log_commands
 from tests.door.evidence.files import pdf
 from tests.support.waiting import wait_until
 from tests.system.three_units import says, until

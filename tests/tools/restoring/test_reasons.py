@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 lazy import typer
 
-from services.tools.running.log_app import app
+from services.tools.log_app import app
 from tests.tools.backing_up.houses import RESTORE, RUN
 
 

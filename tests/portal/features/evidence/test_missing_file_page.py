@@ -12,8 +12,8 @@ from tests.portal.support.sitting import open_key
 from tests.shared.server.browser.actions import follow
 from tests.support.clock import LAST_YEAR
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded
+from tests.tools.running.recovery import record, record_new_unit, root_publisher
+from tests.tools.running.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded
 from thidua.client.door_client import Publisher
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import Algorithm, SigningKey, possession_proof

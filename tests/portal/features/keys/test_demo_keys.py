@@ -13,7 +13,7 @@ from services.tools.demo.demo_keys import with_demo_keys
 from tests.portal.support.joining import sign_at_desk
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.support.waiting import PATIENCE
-from tests.tools.running.serve.running import NAME, Served
+from tests.tools.running.running import NAME, Served
 
 
 class DemoDesk(OpenDesk):

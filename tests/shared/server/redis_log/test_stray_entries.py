@@ -3,7 +3,7 @@
 import pytest
 from redis.exceptions import ResponseError
 
-from services.tools.running.stray_entries import find_strays, remove_strays
+from services.tools.restoring.log_repairs.stray_entries import find_strays, remove_strays
 from thidua.log import Admission, Names
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.redis_log.stray_entries import StrayEntryError, require_issued

@@ -15,7 +15,7 @@ import pytest
 from services.tools.installation.runtime.forking import FORK_SERVER, UNKNOWN_EXIT, ForkServer
 from services.tools.installation.runtime.processes import ProcessEndedError, System
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.running import THIDUA, in_memory, is_alive
+from tests.tools.running.running import THIDUA, in_memory, is_alive
 from thidua_server.service.embedded_redis import RedisServer
 
 WAIT = "import signal; signal.pause()"

@@ -12,9 +12,9 @@ from services.common.installation.door_key_files import public_key_in
 from services.tools.backing_up.encrypted_keys import open_keys_copy
 from tests.support.killed import KILLED_AT
 from tests.support.waiting import PATIENCE
-from tests.tools.running.serve.keys import register_key
-from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, THIDUA, Served, succeeded, thidua
+from tests.tools.running.keys import register_key
+from tests.tools.running.recovery import record, record_new_unit, root_publisher
+from tests.tools.running.running import AUTHORITY, IDENTITY, THIDUA, Served, succeeded, thidua
 from thidua.client.invitation_link import InvitationLink
 
 pytestmark = pytest.mark.system

@@ -15,9 +15,9 @@ import pytest
 
 from tests.support.killed import KILLED_AT
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.keys import register_key
-from tests.tools.running.serve.recovery import root_publisher
-from tests.tools.running.serve.running import (
+from tests.tools.running.keys import register_key
+from tests.tools.running.recovery import root_publisher
+from tests.tools.running.running import (
     AUTHORITY,
     IDENTITY,
     ORIGIN,

@@ -32,9 +32,9 @@ from tests.support.clock import real_now
 from tests.support.killed import KILLED_AT
 from tests.support.paths import THREE
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.keys import register_key
-from tests.tools.running.serve.recovery import record_new_unit, root_publisher
-from tests.tools.running.serve.running import (
+from tests.tools.running.keys import register_key
+from tests.tools.running.recovery import record_new_unit, root_publisher
+from tests.tools.running.running import (
     AUTHORITY,
     IDENTITY,
     ORIGIN,

@@ -14,9 +14,9 @@ from services.archive.store import SealedLog
 from services.tools.restoring.recover.second_place import CommitPointEnd
 from tests.door.evidence.files import pdf
 from tests.support.waiting import wait_until
-from tests.tools.running.serve import two_machines as office
-from tests.tools.running.serve.recovery import record_new_unit, root_publisher
-from tests.tools.running.serve.running import Served, succeeded
+from tests.tools.running import two_machines as office
+from tests.tools.running.recovery import record_new_unit, root_publisher
+from tests.tools.running.running import Served, succeeded
 from thidua.client.door_client import DoorClient
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts.units import LogRestored

@@ -12,8 +12,8 @@ from services.tools.installation.served.settings import repair_environment
 from services.tools.installation.stores import Stores, read_or_empty
 from services.tools.restoring.repair.configuration import check_secrets
 from services.tools.restoring.repair.start import check_files
-from tests.tools.running.serve.damage import HARMS, harm
-from tests.tools.running.serve.running import AUTHORITY, NAME, ORIGIN
+from tests.tools.running.damage import HARMS, harm
+from tests.tools.running.running import AUTHORITY, NAME, ORIGIN
 
 
 def founded(data):

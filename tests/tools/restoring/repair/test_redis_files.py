@@ -8,7 +8,7 @@ import redis
 
 from services.caretaker.health.damage import DamagedDataError
 from tests.tools.restoring.repair.redis_start import SCRIPT, start_container, start_served
-from tests.tools.running.serve.damage import HARMS, harm
+from tests.tools.running.damage import HARMS, harm
 from thidua_server.service.embedded_redis import RedisServer
 
 VALUE = b"*1\r\n$9\r\n\0\0"

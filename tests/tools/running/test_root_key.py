@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.running import (
+from tests.tools.running.running import (
     AUTHORITY,
     IDENTITY,
     ORIGIN,

@@ -15,9 +15,9 @@ from services.tools.installation.served.children import kill_orphans, spawn
 from services.tools.installation.served.data_folder import DataFolder, FolderError
 from services.tools.installation.served.settings import read_settings, service_environment
 from services.tools.installing.setup.identity import AUTHORITY, NAME, ORIGIN, InvalidIdentityError
-from services.tools.running.serve.genesis import IdentityChangedError, ensure_log
-from services.tools.running.serve.supervisor import restart_delay, rotate_log_file
-from tests.tools.running.serve.running import thidua
+from services.tools.running.genesis import IdentityChangedError, ensure_log
+from services.tools.running.supervisor import restart_delay, rotate_log_file
+from tests.tools.running.running import thidua
 from thidua.log import Names, read_entry
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.settings import Settings

@@ -13,8 +13,8 @@ from services.backups.verified_log import (
 from services.common.installation.exits import exit_on_error
 from services.tools.log_access import print_result, run_with_log
 from services.tools.options import HOME, Archive, Home, PolicyFile, RedisUrl
-from services.tools.running.stray_entries import find_strays, remove_strays
-from services.tools.running.trim_log import verify_and_get_trim_limits
+from services.tools.restoring.log_repairs.stray_entries import find_strays, remove_strays
+from services.tools.restoring.log_repairs.trim_log import verify_and_get_trim_limits
 from thidua.cli.help import command_help
 from thidua.contracts import SERVICES
 from thidua.language import both

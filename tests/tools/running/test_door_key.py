@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.tools.running.serve.running import (
+from tests.tools.running.running import (
     AUTHORITY,
     IDENTITY,
     ORIGIN,

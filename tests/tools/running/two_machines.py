@@ -10,9 +10,9 @@ import httpx
 
 from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.backing_up.houses import CYCLE
-from tests.tools.running.serve.recovery import record, root_publisher
-from tests.tools.running.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
-from tests.tools.running.serve.running import succeeded, thidua
+from tests.tools.running.recovery import record, root_publisher
+from tests.tools.running.reporting_year import THIS_RELEASE, prepare_year, unit_of
+from tests.tools.running.running import succeeded, thidua
 from thidua.client.uploads import EvidenceClient
 
 

@@ -21,9 +21,9 @@ from tests.bench.starting import THIDUA
 from tests.door.evidence.files import pdf
 from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.backing_up.houses import CYCLE
-from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
-from tests.tools.running.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
-from tests.tools.running.serve.running import Served, entry, kill, succeeded, thidua
+from tests.tools.running.recovery import record, record_new_unit, root_publisher
+from tests.tools.running.reporting_year import THIS_RELEASE, prepare_year, unit_of
+from tests.tools.running.running import Served, entry, kill, succeeded, thidua
 from thidua.client.uploads import EvidenceClient
 from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.embedded_redis import free_port

@@ -62,12 +62,12 @@ from services.tools.restoring.repair.diagnosis import describe_loss
 from services.tools.restoring.repair.lost_entries import check_log_length
 from services.tools.restoring.repair.start import check_files
 from services.tools.restoring.steps.unfinished_restore import RestoreUnfinishedError, check_finished
-from services.tools.running.serve.access import choose_mode, settle_mode
-from services.tools.running.serve.awaiting import serve_notice
-from services.tools.running.serve.genesis import describe_checkout, ensure_log
-from services.tools.running.serve.place_warning import describe_unreachable_place
-from services.tools.running.serve.supervisor import Supervisor
-from services.tools.running.serve.systemd import advice_lines, unit_for_this_user
+from services.tools.running.access import choose_mode, settle_mode
+from services.tools.running.awaiting import serve_notice
+from services.tools.running.genesis import describe_checkout, ensure_log
+from services.tools.running.place_warning import describe_unreachable_place
+from services.tools.running.supervisor import Supervisor
+from services.tools.running.systemd import advice_lines, unit_for_this_user
 from thidua.atomic_files import write_whole
 from thidua.cli.answers import fail, note
 from thidua.cli.help import command_help

@@ -1,7 +1,7 @@
 """
 Damage to each kind of file in a real data folder, and the check that the system comes back from it.
 
-``python -m tests.tools.running.serve.damage`` tries every kind and prints a table.
+``python -m tests.tools.running.damage`` tries every kind and prints a table.
 """
 
 import re
@@ -25,9 +25,9 @@ from tests.audit.persons import row
 from tests.door.evidence.signed_files import signed
 from tests.support.clock import LAST_YEAR
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.keys import register_key, signing_options
-from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
+from tests.tools.running.keys import register_key, signing_options
+from tests.tools.running.recovery import record, record_new_unit, root_publisher
+from tests.tools.running.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
 from thidua.cli.app import app
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 

@@ -19,7 +19,7 @@ from services.notifications.store import Store
 from tests.support.languages import assert_only
 from tests.support.servers import redis_binary
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.running import (
+from tests.tools.running.running import (
     AUTHORITY,
     IDENTITY,
     ORIGIN,

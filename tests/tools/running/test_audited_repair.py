@@ -9,8 +9,8 @@ import pytest
 from tests.door.evidence.files import pdf
 from tests.support.clock import LAST_YEAR
 from tests.support.paths import THREE
-from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
+from tests.tools.running.recovery import record, record_new_unit, root_publisher
+from tests.tools.running.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.tlog.key_fingerprint import key_fingerprint

@@ -1,4 +1,4 @@
-"""A start after damage repairs it or names it. ``python -m tests.tools.running.serve.damage`` tries every kind of file."""
+"""A start after damage repairs it or names it. ``python -m tests.tools.running.damage`` tries every kind of file."""
 
 import json
 import shlex
@@ -6,8 +6,8 @@ import shutil
 
 import pytest
 
-from tests.tools.running.serve.damage import Original, try_kinds
-from tests.tools.running.serve.running import succeeded, thidua
+from tests.tools.running.damage import Original, try_kinds
+from tests.tools.running.running import succeeded, thidua
 
 pytestmark = pytest.mark.system
 

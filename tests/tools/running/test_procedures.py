@@ -22,9 +22,9 @@ from tests.audit.clock_ahead import ClockAhead
 from tests.door.evidence.signed_files import ROOT, revocation_list, signed
 from tests.support.clock import LAST_YEAR, real_now
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.keys import new_key, register_key, signing_options
-from tests.tools.running.serve.recovery import record, record_new_unit, recovered, root_publisher
-from tests.tools.running.serve.running import (
+from tests.tools.running.keys import new_key, register_key, signing_options
+from tests.tools.running.recovery import record, record_new_unit, recovered, root_publisher
+from tests.tools.running.running import (
     AUTHORITY,
     IDENTITY,
     ORIGIN,

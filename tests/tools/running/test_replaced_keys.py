@@ -19,8 +19,8 @@ from tests.support.paths import SEED
 from tests.support.played import played
 from tests.support.servers import own_redis
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, THIDUA, Served, succeeded, thidua
+from tests.tools.running.recovery import record, record_new_unit, root_publisher
+from tests.tools.running.running import AUTHORITY, IDENTITY, THIDUA, Served, succeeded, thidua
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.key_request import KeyRequest
@@ -30,7 +30,7 @@ from thidua.log import Names, read_entry
 pytestmark = pytest.mark.system
 
 REASON = ("--reason", "Diễn tập khôi phục")
-VERIFIER = Path(__file__).parents[4] / "shared" / "verifiers" / "verify.mjs"
+VERIFIER = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
 
 
 def home(served):

@@ -3,6 +3,7 @@
 import typer
 
 from services.common.installation.exits import exit_on_error
+from services.tools.installing.judge_version import judge_version
 from services.tools.installing.policy_command import show_policy
 from services.tools.installing.setup.commands import invite, set_up
 from services.tools.keys.access_command import access
@@ -10,9 +11,8 @@ from services.tools.keys.authority_keys import authority_keys
 from services.tools.keys.replace_door_key import replace_door_key
 from services.tools.keys.replace_log_keys import replace_keys
 from services.tools.restoring.log_commands import lift_alarm, restore_log
-from services.tools.running.correct_clock import correct_clock
-from services.tools.running.judge_version import judge_version
-from services.tools.running.log_commands import remove_stray_entries, trim_log
+from services.tools.restoring.log_repairs.commands import remove_stray_entries, trim_log
+from services.tools.restoring.log_repairs.correct_clock import correct_clock
 from thidua.language import both
 
 app = typer.Typer(

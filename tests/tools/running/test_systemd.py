@@ -11,15 +11,15 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.running.serve.systemd import UnitValueError, format_unit
-from tests.tools.running.serve.running import NAME
+from services.tools.running.systemd import UnitValueError, format_unit
+from tests.tools.running.running import NAME
 from thidua.cli.app import _build_command_tree
 
 AWKWARD = "Sổ thi đua 100%h $HOME ${X} {x} ; #"
 
 
 def serve(*arguments, **environment):
-    command = _build_command_tree({"serve": "services.tools.running.serve.commands:serve"})
+    command = _build_command_tree({"serve": "services.tools.running.commands:serve"})
     return CliRunner().invoke(command, ["serve", "--systemd-unit", *arguments], env=environment)
 
 

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from tests.bench.baseline import start_interpreter
 from tests.bench.serving import prepare_data_folder
 from tests.support.paths import THREE
-from tests.tools.running.serve.recovery import root_publisher
+from tests.tools.running.recovery import root_publisher
 from thidua.client.door_client import Publisher
 from thidua.signing import SigningKey
 

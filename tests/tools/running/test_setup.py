@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from tests.portal.support.joining import save_code
 from tests.shared.server.browser.fixtures import browser
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.running import Served, succeeded
+from tests.tools.running.running import Served, succeeded
 
 __all__ = ["browser"]
 

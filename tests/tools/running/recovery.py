@@ -8,7 +8,7 @@ from contextlib import closing, contextmanager
 from itertools import count
 from pathlib import Path
 
-from tests.tools.running.serve.running import AUTHORITY, Served, entry, succeeded, thidua
+from tests.tools.running.running import AUTHORITY, Served, entry, succeeded, thidua
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import parse_instant
 from thidua.signing import SigningKey

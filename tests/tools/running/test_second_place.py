@@ -13,7 +13,7 @@ from dotenv import dotenv_values
 from services.archive.restores import read_unannounced_restores
 from services.door.evidence.store import FileUsageRecord, FolderStore, store_upload
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.running import IDENTITY, ORIGIN, Served, succeeded, thidua
+from tests.tools.running.running import IDENTITY, ORIGIN, Served, succeeded, thidua
 from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.object_store import open_store

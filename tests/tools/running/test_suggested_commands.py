@@ -18,12 +18,12 @@ from services.tools.installation.served.data_folder import DataFolder
 from services.tools.installation.served.settings import operator_environment
 from tests.deploy.stand_in import admin
 from tests.support.waiting import PATIENCE
-from tests.tools.running.serve.running import IDENTITY, THIDUA, Served, succeeded, thidua
+from tests.tools.running.running import IDENTITY, THIDUA, Served, succeeded, thidua
 from thidua_server.service.embedded_redis import LOOPBACK
 
 pytestmark = pytest.mark.system
 
-COMPOSE = yaml.safe_load((Path(__file__).parents[4] / "deploy/compose.yaml").read_bytes())
+COMPOSE = yaml.safe_load((Path(__file__).parents[3] / "deploy/compose.yaml").read_bytes())
 PASSPHRASE_TWICE = "seven words that nobody would ever guess\n" * 2
 EXPECTED = {
     Suggestion.STATUS: (0, "gate"),

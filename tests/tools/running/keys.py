@@ -1,7 +1,7 @@
 """Registering a key on a running server, and signing commands with it."""
 
-from tests.tools.running.serve.recovery import record
-from tests.tools.running.serve.running import ORIGIN
+from tests.tools.running.recovery import record
+from tests.tools.running.running import ORIGIN
 from thidua.client.door_client import Publisher
 from thidua.client.key_request import KeyRequest
 from thidua.signing import Algorithm, SigningKey

@@ -13,8 +13,8 @@ import pytest
 from tests.deploy.manual import commands
 from tests.door.unusual_events import example
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.recovery import check_recovery, record_new_unit, root_publisher
-from tests.tools.running.serve.running import (
+from tests.tools.running.recovery import check_recovery, record_new_unit, root_publisher
+from tests.tools.running.running import (
     AUTHORITY,
     NAME,
     THIDUA,
@@ -34,7 +34,7 @@ from thidua_server.service.stream_reader import new_client
 
 pytestmark = pytest.mark.system
 
-INSTALLATION = Path(__file__).parents[3] / "released" / "0.4.0" / "installation.tar.xz"
+INSTALLATION = Path(__file__).parents[2] / "released" / "0.4.0" / "installation.tar.xz"
 CYCLE = f"{AUTHORITY}/BGPB/2020"
 
 

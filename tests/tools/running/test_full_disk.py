@@ -14,7 +14,7 @@ import httpx
 import pytest
 
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served
+from tests.tools.running.running import AUTHORITY, IDENTITY, ORIGIN, Served
 from thidua.client.door_client import JOSE, DoorClient, Publisher
 from thidua.signing import SigningKey, parse_jws
 
@@ -122,8 +122,8 @@ def fill_and_free(folder):
 
 def test_writing_resumes_after_a_full_disk_and_nothing_acknowledged_is_lost(tmp_path):
     result = subprocess.run(
-        [*UNSHARE, sys.executable, "-m", "tests.tools.running.serve.test_full_disk", tmp_path],
-        cwd=Path(__file__).parents[4],
+        [*UNSHARE, sys.executable, "-m", "tests.tools.running.test_full_disk", tmp_path],
+        cwd=Path(__file__).parents[3],
         capture_output=True,
         text=True,
         check=False,

@@ -6,7 +6,7 @@ import pytest
 import redis
 
 from tests.support.waiting import wait_until
-from tests.tools.running.serve.running import IDENTITY, Served, succeeded
+from tests.tools.running.running import IDENTITY, Served, succeeded
 
 pytestmark = pytest.mark.system
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.tools.running.serve.running import IDENTITY, Served, thidua
+from tests.tools.running.running import IDENTITY, Served, thidua
 
 pytestmark = pytest.mark.system
 

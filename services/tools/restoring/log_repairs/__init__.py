@@ -1,0 +1,1 @@
+"""Repairs of a running log: its clock, stray entries, and trimming Redis."""

@@ -1,1 +1,0 @@
-"""The single-machine deployment: ``thidua serve`` and ``thidua admin``."""
