@@ -46,6 +46,7 @@ from services.portal.features.feed.feed import add_feed
 from services.portal.features.hand_over import routes as hand_over
 from services.portal.features.help import routes as help_pages
 from services.portal.features.home import routes as home
+from services.portal.features.importing import routes as importing
 from services.portal.features.inspections import routes as inspections
 from services.portal.features.key_leaks import routes as key_leaks
 from services.portal.features.keys import routes as keys
@@ -56,6 +57,8 @@ from services.portal.features.movement import routes as movement
 from services.portal.features.nominations import routes as nominations
 from services.portal.features.officers import routes as officers
 from services.portal.features.open_data import routes as open_data
+from services.portal.features.papers import routes as documents
+from services.portal.features.papers.filed_papers import FiledPapers
 from services.portal.features.pledge import routes as pledge
 from services.portal.features.recording import routes as recording
 from services.portal.features.registry import routes as registry
@@ -70,10 +73,7 @@ from services.portal.features.task_forms import routes as task_forms
 from services.portal.features.voting import routes as voting
 from services.portal.features.workspace import routes as workspace
 from services.portal.features.year import routes as year
-from services.portal.importing.pages import routes as importing
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.pages import routes as documents
-from services.portal.papers.pages.filed_papers import FiledPapers
+from services.portal.papers.ballot_archives import BallotArchiveCache
 from services.portal.staff_honours import routes as honours
 from services.reporting.settings import image_type
 from thidua.garbage_collection import collect_after_large_work

@@ -1,6 +1,6 @@
 """Papers as an auditor holds them: downloaded, and perhaps edited."""
 
-from services.portal.papers.layout.packing import reproducible_zip
+from services.portal.papers.packing import reproducible_zip
 from services.tools.auditing.papers import write_documents
 from tests.audit.changed_years import CYCLE
 from thidua.excel.container import unpacked

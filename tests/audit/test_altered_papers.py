@@ -8,7 +8,7 @@ import docx
 import pytest
 from docx.oxml.ns import qn
 
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS
 from services.tools.auditing.inspection import inspect_log
 from services.tools.auditing.papers import write_documents
 from tests.audit.honest_logs import log_until, published

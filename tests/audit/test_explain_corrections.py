@@ -2,8 +2,8 @@
 
 import pytest
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.papers.ballot_archives import BallotArchiveCache
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models

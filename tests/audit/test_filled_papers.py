@@ -9,14 +9,14 @@ import docx
 import pytest
 from docx.oxml.ns import qn
 
-from services.portal.papers.layout.details import Details
-from services.portal.papers.layout.provenance import Provenance
-from services.portal.papers.pages.catalogue import (
+from services.portal.features.papers.catalogue import (
     DOCUMENT_KINDS,
     available_documents,
     build_document,
 )
-from services.portal.papers.pages.files import file_extensions, render_file
+from services.portal.features.papers.files import file_extensions, render_file
+from services.portal.papers.details import Details
+from services.portal.papers.provenance import Provenance
 from services.reporting.read_models.year.cycles import all_cycles
 from services.tools.auditing.rebuilding import PaperFinder
 from tests.audit.honest_logs import log_until

@@ -4,7 +4,7 @@ import docx
 import pytest
 from lxml import html
 
-from services.portal.papers.layout.details import Details
+from services.portal.papers.details import Details
 from services.tools.auditing.blank_statements import StatementFinder
 from services.tools.auditing.facts import collect_cycle_events
 from tests.audit.changed_years import CYCLE, archive_of, changed, first, until

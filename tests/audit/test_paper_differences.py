@@ -7,11 +7,11 @@ from datetime import UTC, datetime
 import pytest
 from docx import Document
 
-from services.portal.papers.layout import blocks as a
-from services.portal.papers.layout.details import Details
-from services.portal.papers.layout.provenance import Provenance
-from services.portal.papers.layout.word import to_word
-from services.portal.papers.layout.workbook import to_workbook
+from services.portal.papers import blocks as a
+from services.portal.papers.details import Details
+from services.portal.papers.provenance import Provenance
+from services.portal.papers.word import to_word
+from services.portal.papers.workbook import to_workbook
 from services.tools.auditing.paper_blanks import BlankSearch
 from thidua.audit.paper_differences import side_by_side
 from thidua.audit.paper_files import read_content

@@ -10,8 +10,8 @@ from docx import Document
 from PIL import Image
 from typer.testing import CliRunner
 
-from services.portal.papers.layout.certificates import Printing, calibration_file
-from services.portal.papers.layout.details import Details
+from services.portal.papers.certificates import Printing, calibration_file
+from services.portal.papers.details import Details
 from tests.audit.commands import APP
 from tests.audit.held_papers import download, edited, with_part
 from tests.audit.reports import audit

@@ -12,7 +12,7 @@ import httpx
 import openpyxl
 import pytest
 
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS
 from services.reporting.engine.database import open_engine
 from tests.audit.commands import run
 from tests.portal.support.html import Page

@@ -8,8 +8,8 @@ from PIL import Image
 from typer.testing import CliRunner
 
 import thidua
-from services.portal.papers.layout.certificates import Printing, calibration_file
-from services.portal.papers.layout.details import Details
+from services.portal.papers.certificates import Printing, calibration_file
+from services.portal.papers.details import Details
 from tests.audit.changed_years import archive_of, changed, first, until, withdrawal
 from tests.audit.held_papers import download, edited
 from tests.audit.reports import audit, parts

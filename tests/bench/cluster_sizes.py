@@ -16,8 +16,8 @@ import psutil
 
 import thidua
 from services.portal.core.workspace.draft import Change, format_draft
-from services.portal.importing.pages.import_form import GRIDS_FIELD, encode_grids
-from services.portal.importing.tables.grids import parse_grids
+from services.portal.features.importing.import_form import GRIDS_FIELD, encode_grids
+from services.portal.importing.grids import parse_grids
 from tests.bench import scored_cluster
 from tests.bench.auditing import timed
 from tests.bench.baseline import LAST_RELEASE, Baseline

@@ -11,7 +11,7 @@ from typing import Final
 import psutil
 
 from services.common.parser_runner import MEBIBYTE
-from services.portal.importing.tables.parsers import check_form_of_any_kind, read_grids
+from services.portal.importing.parsers import check_form_of_any_kind, read_grids
 from tests.bench.figures import Report
 from tests.shared.excel.formatted_forms import wrong_score
 from tests.support.large_files import large_forms, large_tables

@@ -9,8 +9,8 @@ from typing import Final
 
 from playwright.sync_api import sync_playwright
 
-from services.portal.importing.pages.import_form import ANSWERS_FIELD, GRIDS_FIELD, encode_grids
-from services.portal.importing.tables.grids import parse_grids
+from services.portal.features.importing.import_form import ANSWERS_FIELD, GRIDS_FIELD, encode_grids
+from services.portal.importing.grids import parse_grids
 from services.portal.staff_honours.sitting import MAX_PERSONS, REVIEWING
 from services.portal.staff_honours.workbook import write_workbook
 from tests.portal.features.workspace.office import LAST_YEAR, Office, new_cluster

@@ -7,8 +7,8 @@ from pathlib import Path
 from statistics import median
 from typing import Final
 
-from services.portal.importing.pages.import_form import GRIDS_FIELD, encode_grids
-from services.portal.importing.tables.grids import parse_grids
+from services.portal.features.importing.import_form import GRIDS_FIELD, encode_grids
+from services.portal.importing.grids import parse_grids
 from tests.portal.features.workspace.office import CYCLE, Office, new_cluster
 from tests.portal.support.table_files import xlsx
 lazy from tests.bench.figures import Report

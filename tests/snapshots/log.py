@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from fastapi import FastAPI
 
 from services.archive.store import Archive, SealedLog
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.ballot_archives import BallotArchiveCache
 from services.portal.site import add_site
 from services.reporting.engine.database import open_engine
 from services.reporting.read_models.secret_ballots.secret_queries import find_secret_election

@@ -6,7 +6,7 @@ from datetime import date, datetime
 
 from pydantic_core import to_jsonable_python
 
-from services.portal.papers.pages.catalogue import subject_labels
+from services.portal.features.papers.catalogue import subject_labels
 from services.reporting.read_models.awards.statistics import award_counts, compare_years
 from services.reporting.read_models.awards.title_holders import current_title_holders
 from services.reporting.read_models.conference.conferences import cluster_report

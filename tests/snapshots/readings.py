@@ -16,11 +16,11 @@ from urllib.parse import quote
 import httpx
 from fastapi.routing import iter_route_contexts
 
-from services.portal.papers.layout.details import TICK, Details
-from services.portal.papers.layout.provenance import Provenance
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
-from services.portal.papers.pages.dossier import build_dossier
-from services.portal.papers.pages.files import file_extensions, render_file
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.features.papers.dossier import build_dossier
+from services.portal.features.papers.files import file_extensions, render_file
+from services.portal.papers.details import TICK, Details
+from services.portal.papers.provenance import Provenance
 from services.reporting.read_models.authority_work import count_pending_authority_tasks
 from services.reporting.read_models.open_data import table_csv
 from services.reporting.read_models.year.cycles import all_cycles

@@ -8,8 +8,8 @@ import pytest
 import pytest_asyncio
 from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
 
-from services.portal.papers.layout.blocks import Annex, Heading, Table
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS
+from services.portal.papers.blocks import Annex, Heading, Table
 from services.reporting.read_models.catalogue import ALL
 from services.reporting.read_models.open_data import all_tables
 from tests.snapshots.playing import play_years

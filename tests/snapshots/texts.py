@@ -11,7 +11,7 @@ from lxml import etree, html
 from openpyxl import load_workbook
 from yaml.representer import SafeRepresenter
 
-from services.portal.papers.layout import blocks
+from services.portal.papers import blocks
 
 _WORD = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _HTML_BLOCKS = ("p", "li", "tr", "dt", "h1", "h2", "h3", "h4", "caption", "summary", "div")

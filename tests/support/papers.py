@@ -4,9 +4,9 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.layout.provenance import Provenance
-from services.portal.papers.pages.files import render_files
+from services.portal.features.papers.files import render_files
+from services.portal.papers.ballot_archives import BallotArchiveCache
+from services.portal.papers.provenance import Provenance
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.read_models.year.cycles import all_cycles

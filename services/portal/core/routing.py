@@ -24,7 +24,7 @@ lazy from services.portal.core.history_cache import ReadModelProvider
 lazy from services.portal.core.ledger.ledger import Check, LiveLedger
 lazy from services.portal.core.live_parts import LiveParts
 lazy from services.portal.core.rendering.renderer import Renderer
-lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.portal.papers.ballot_archives import BallotArchiveCache
 
 CYCLE_API: Final = "/cycles/{authority}/{cluster}/{year}"
 CYCLE_PAGE: Final = "/nam/{authority}/{cluster}/{year}"

@@ -1,1 +1,1 @@
-"""The importer, which reads an office's own tables."""
+"""Readers of the tables that offices already have in Excel, CSV and Word files."""

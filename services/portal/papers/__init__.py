@@ -1,1 +1,1 @@
-"""The papers that the portal prints: minutes, decisions, lists and certificates."""
+"""The blocks of official documents, the data that their builders share, and their Word and Excel writers."""

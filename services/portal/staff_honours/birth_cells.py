@@ -4,14 +4,14 @@ import re
 from datetime import date, timedelta
 from typing import Final
 
-from services.portal.importing.tables.answers import YES, digest
-from services.portal.importing.tables.values import Parsed, parse_date, parse_periods, unknown_words
+from services.portal.importing.answers import YES, digest
+from services.portal.importing.values import Parsed, parse_date, parse_periods, unknown_words
 from services.portal.staff_honours import columns
 from thidua.excel.faults import quoted
 from thidua.text import display_date
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.cells import Cell
-lazy from services.portal.importing.tables.tables import Row, Table
+lazy from services.portal.importing.cells import Cell
+lazy from services.portal.importing.tables import Row, Table
 
 _YEAR_LAST: Final = re.compile(r"(\d\d?)[/.-](\d\d?)[/.-](\d{4})")
 _YEAR_FIRST: Final = re.compile(r"(\d{4})[/.-](\d\d?)[/.-](\d\d?)")

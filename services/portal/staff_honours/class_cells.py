@@ -4,14 +4,14 @@ import re
 from collections.abc import Sequence
 from typing import Any, Final
 
-from services.portal.importing.tables.cells import CellError, is_none_mark
-from services.portal.importing.tables.values import parse_periods
+from services.portal.importing.cells import CellError, is_none_mark
+from services.portal.importing.values import parse_periods
 from services.portal.staff_honours import columns
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.source_cells import SourceCell, is_ticked
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.tables import Table
 lazy from services.portal.staff_honours.year_cells import YearReader
 
 _SPELLINGS: Final = words.CLASSES | dict.fromkeys(

@@ -5,14 +5,14 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Final
 
-from services.portal.importing.tables.headers import (
+from services.portal.importing.headers import (
     NUMBER,
     ColumnSpec,
     assign_columns,
     has_letters,
     ignored_columns,
 )
-from services.portal.importing.tables.values import parse_periods, unknown_words
+from services.portal.importing.values import parse_periods, unknown_words
 from services.portal.staff_honours.spellings import (
     CLASSES,
     REACHES,
@@ -22,7 +22,7 @@ from services.portal.staff_honours.spellings import (
 )
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.tables import Table
 lazy from services.portal.staff_honours.title_names import TitleNames
 lazy from thidua.contracts.units import HonourRulesSetV2
 

@@ -3,7 +3,7 @@
 import re
 from typing import Final
 
-from services.portal.importing.tables.values import parse_references, unknown_words
+from services.portal.importing.values import parse_references, unknown_words
 from services.portal.staff_honours import columns
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.source_cells import (

@@ -5,14 +5,14 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Final, NamedTuple
 
-from services.portal.papers.layout.packing import xml_safe
+from services.portal.papers.packing import xml_safe
 from services.portal.staff_honours.workbook import DETAILS_TITLE
 from thidua.contracts.topics.honours import MAX_DECISIONS
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.text import display_date, display_number
 from thidua.words.codes import Word
 from thidua.words.years import SCHOOL
-lazy from services.portal.importing.tables.cells import Grid
+lazy from services.portal.importing.cells import Grid
 lazy from thidua.contracts.units import HonoursDecidedV2
 
 _MAX_LENGTH: Final = 200

@@ -5,8 +5,8 @@ from typing import Final
 
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.cells import Cell
-lazy from services.portal.importing.tables.tables import Row
+lazy from services.portal.importing.cells import Cell
+lazy from services.portal.importing.tables import Row
 lazy from services.portal.staff_honours.layout import Column
 
 _LEFT: Final = "trai"

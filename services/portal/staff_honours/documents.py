@@ -7,16 +7,16 @@ from functools import partial
 from typing import Final
 
 from services.portal.core.field_names import with_fields
-from services.portal.papers.layout import blocks as a
-from services.portal.papers.layout.amounts import amount_in_words, amount_with_words
-from services.portal.papers.layout.body import end_with_full_stop
-from services.portal.papers.layout.certificates import Certificate
-from services.portal.papers.layout.dates import format_date
-from services.portal.papers.layout.details import Blank, Details
-from services.portal.papers.layout.legal_bases import emulation_law, expand_legal_reference
-from services.portal.papers.layout.letterheads import complete_number
-from services.portal.papers.layout.signatures import signature_block
-from services.portal.papers.layout.signers import (
+from services.portal.papers import blocks as a
+from services.portal.papers.amounts import amount_in_words, amount_with_words
+from services.portal.papers.body import end_with_full_stop
+from services.portal.papers.certificates import Certificate
+from services.portal.papers.dates import format_date
+from services.portal.papers.details import Blank, Details
+from services.portal.papers.legal_bases import emulation_law, expand_legal_reference
+from services.portal.papers.letterheads import complete_number
+from services.portal.papers.signatures import signature_block
+from services.portal.papers.signers import (
     Signer,
     head_for_position,
     roles_for_body,

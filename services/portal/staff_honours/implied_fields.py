@@ -4,24 +4,24 @@ import re
 from collections.abc import Sequence
 from functools import partial
 
-from services.portal.importing.pages.units import UNIT_WORD
-from services.portal.importing.tables.answers import table_key
-from services.portal.importing.tables.cells import Problem
-from services.portal.importing.tables.column_splits import split_columns
-from services.portal.importing.tables.heading_fields import (
+from services.portal.features.importing.units import UNIT_WORD
+from services.portal.importing.answers import table_key
+from services.portal.importing.cells import Problem
+from services.portal.importing.column_splits import split_columns
+from services.portal.importing.heading_fields import (
     fill_from_headings,
     labels_of,
     sheet_label,
 )
-from services.portal.importing.tables.values import parse_term, unknown_words
+from services.portal.importing.values import parse_term, unknown_words
 from services.portal.staff_honours import columns
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.conduct_cells import parse_discipline
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS
-lazy from services.portal.importing.tables.captions import Caption
-lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.captions import Caption
+lazy from services.portal.importing.tables import Table
 lazy from services.portal.staff_honours.title_names import TitleNames
 
 

@@ -4,8 +4,8 @@ import re
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
-from services.portal.importing.tables.numbering import split_number
-from services.portal.importing.tables.values import (
+from services.portal.importing.numbering import split_number
+from services.portal.importing.values import (
     parse_count,
     parse_date,
     parse_periods,
@@ -25,8 +25,8 @@ from services.portal.staff_honours.year_cells import spell_out_years
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
-lazy from services.portal.importing.tables.account import Account
-lazy from services.portal.importing.tables.cells import Cell
+lazy from services.portal.importing.account import Account
+lazy from services.portal.importing.cells import Cell
 
 _MAX_INITIATIVES: Final = 20
 _MIN_NAME_WORDS: Final = 3

@@ -6,16 +6,16 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from services.portal.importing.tables.answers import column_property_key, table_key
-from services.portal.importing.tables.captions import periods_in
-from services.portal.importing.tables.cells import Problem
-from services.portal.importing.tables.prose import CITATION
-from services.portal.importing.tables.titles import (
+from services.portal.importing.answers import column_property_key, table_key
+from services.portal.importing.captions import periods_in
+from services.portal.importing.cells import Problem
+from services.portal.importing.prose import CITATION
+from services.portal.importing.titles import (
     doubt_other_year,
     doubt_qualified_tables,
     is_outside_title,
 )
-from services.portal.importing.tables.values import (
+from services.portal.importing.values import (
     parse_date,
     parse_periods,
     parse_references,
@@ -26,7 +26,7 @@ from services.portal.staff_honours import spellings as words
 from thidua.deciding.same_name import name_identity
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.tables import Table
 lazy from thidua.words.years import YearKind
 
 MAX_PAST: Final = 11

@@ -17,21 +17,21 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import InvalidDetailError
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
-from services.portal.features.rulebook.honour_rules import honour_rules_for
-from services.portal.importing.pages import import_form as form
-from services.portal.importing.pages.import_page import (
+from services.portal.features.importing import import_form as form
+from services.portal.features.importing.import_page import (
     OLD_RULES,
     problem_from_refusal,
     problem_from_upload_error,
 )
-from services.portal.importing.tables.cells import Grid, Problem
-from services.portal.importing.tables.excel_files import ACCEPTED_EXTENSIONS, WorkbookReader
-from services.portal.importing.tables.review import Review, review_upload
-from services.portal.importing.tables.source_view import SourceView
-from services.portal.papers.layout.certificates import LAYOUTS, Printing, certificates_file
-from services.portal.papers.layout.details import Details
-from services.portal.papers.layout.packing import MEDIA
-from services.portal.papers.layout.provenance import Provenance
+from services.portal.features.rulebook.honour_rules import honour_rules_for
+from services.portal.importing.cells import Grid, Problem
+from services.portal.importing.excel_files import ACCEPTED_EXTENSIONS, WorkbookReader
+from services.portal.importing.review import Review, review_upload
+from services.portal.importing.source_view import SourceView
+from services.portal.papers.certificates import LAYOUTS, Printing, certificates_file
+from services.portal.papers.details import Details
+from services.portal.papers.packing import MEDIA
+from services.portal.papers.provenance import Provenance
 from services.portal.staff_honours import reasons
 from services.portal.staff_honours.conduct_cells import DISCIPLINE
 from services.portal.staff_honours.details import LABELS
@@ -58,10 +58,10 @@ lazy from services.portal.core.forms.form_parsing import FormInput
 lazy from services.portal.core.history_cache import ReadModelProvider
 lazy from services.portal.core.ledger.ledger import LiveLedger
 lazy from services.portal.core.rendering.renderer import Renderer
-lazy from services.portal.importing.tables.account import Account
-lazy from services.portal.papers.layout.blocks import OfficialDocument
-lazy from services.portal.papers.layout.word import to_word  # keeps office libraries out of startup
-lazy from services.portal.papers.layout.workbook import (
+lazy from services.portal.importing.account import Account
+lazy from services.portal.papers.blocks import OfficialDocument
+lazy from services.portal.papers.word import to_word  # keeps office libraries out of startup
+lazy from services.portal.papers.workbook import (
     to_workbook,  # keeps office libraries out of startup
 )
 

@@ -10,12 +10,12 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Any, Final
 
-from services.portal.importing.tables.account import REMARK, Account
-from services.portal.importing.tables.cells import Cell, CellError, format_number
-from services.portal.importing.tables.finding import find_tables
-from services.portal.importing.tables.tables import Row, Table, counts_for_each
-from services.portal.importing.tables.titles import doubt_other_year
-from services.portal.importing.tables.values import (
+from services.portal.importing.account import REMARK, Account
+from services.portal.importing.cells import Cell, CellError, format_number
+from services.portal.importing.finding import find_tables
+from services.portal.importing.tables import Row, Table, counts_for_each
+from services.portal.importing.titles import doubt_other_year
+from services.portal.importing.values import (
     parse_months,
     parse_periods,
     parse_year,

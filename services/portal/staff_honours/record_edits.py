@@ -4,9 +4,9 @@ import re
 from collections.abc import Callable
 from typing import Any, Final
 
-from services.portal.importing.tables.answers import RECORD_KEYS
-from services.portal.importing.tables.cells import Problem
-from services.portal.importing.tables.values import unknown_words
+from services.portal.importing.answers import RECORD_KEYS
+from services.portal.importing.cells import Problem
+from services.portal.importing.values import unknown_words
 from services.portal.staff_honours import columns
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.birth_cells import parse_birth
@@ -16,7 +16,7 @@ from services.portal.staff_honours.roster import division_key
 from services.portal.staff_honours.title_names import TitleNames
 from thidua.excel.faults import quoted
 from thidua.honours.records import UNDATED, Record
-lazy from services.portal.importing.tables.account import Account
+lazy from services.portal.importing.account import Account
 lazy from thidua.contracts.units import HonourRulesSetV2
 
 _FIELD: Final = re.compile(r"([a-z]+)(?:-(0|(?:19|20)\d\d))?")

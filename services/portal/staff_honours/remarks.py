@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from services.portal.importing.tables.answers import digest
+from services.portal.importing.answers import digest
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.conduct_cells import (
     EFFECTS,
@@ -16,8 +16,8 @@ from services.portal.staff_honours.conduct_cells import (
 from services.portal.staff_honours.source_cells import parse_years
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.account import Account
-lazy from services.portal.importing.tables.cells import Cell
+lazy from services.portal.importing.account import Account
+lazy from services.portal.importing.cells import Cell
 lazy from thidua.honours.records import Record
 lazy from thidua.words.years import YearKind
 

@@ -4,14 +4,14 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from services.portal.importing.pages.units import UNIT_WORD
-from services.portal.importing.tables.account import BY_USER, Account
-from services.portal.importing.tables.answers import IGNORE, RECORD_KEYS, YES, digest
-from services.portal.importing.tables.cells import Cell, CellError, Problem
-from services.portal.importing.tables.headers import NUMBER
-from services.portal.importing.tables.parts import carried_over
-from services.portal.importing.tables.tables import LEAVE_OUT, Row, Table, is_guide
-from services.portal.importing.tables.unit_names import ShortForms
+from services.portal.features.importing.units import UNIT_WORD
+from services.portal.importing.account import BY_USER, Account
+from services.portal.importing.answers import IGNORE, RECORD_KEYS, YES, digest
+from services.portal.importing.cells import Cell, CellError, Problem
+from services.portal.importing.headers import NUMBER
+from services.portal.importing.parts import carried_over
+from services.portal.importing.tables import LEAVE_OUT, Row, Table, is_guide
+from services.portal.importing.unit_names import ShortForms
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.birth_cells import BirthReader, parse_birth
 from services.portal.staff_honours.layout import Layout, has_persons

@@ -6,20 +6,20 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from services.portal.importing.tables.account import BY_USER, SIGNATURE
-from services.portal.importing.tables.answers import HEADING, IGNORE, ITEM, TOTAL
-from services.portal.importing.tables.captions import read_caption
-from services.portal.importing.tables.heading_fields import field_options, heading_key
-from services.portal.importing.tables.numbering import ROW_NUMBER, split_number
-from services.portal.importing.tables.prose import CHANGE, is_label
+from services.portal.importing.account import BY_USER, SIGNATURE
+from services.portal.importing.answers import HEADING, IGNORE, ITEM, TOTAL
+from services.portal.importing.captions import read_caption
+from services.portal.importing.heading_fields import field_options, heading_key
+from services.portal.importing.numbering import ROW_NUMBER, split_number
+from services.portal.importing.prose import CHANGE, is_label
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.implied_fields import is_division
 from services.portal.staff_honours.layout import Layout, has_persons
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.cells import Cell
-lazy from services.portal.importing.tables.tables import Row, Table
+lazy from services.portal.importing.cells import Cell
+lazy from services.portal.importing.tables import Row, Table
 lazy from services.portal.staff_honours.title_names import TitleNames
 
 _TOTAL: Final = re.compile(

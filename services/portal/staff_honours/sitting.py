@@ -26,12 +26,12 @@ from typing import Any, Final
 
 from services.portal.core.field_names import with_fields
 from services.portal.features.rulebook.honour_rules import honour_rules_for
-from services.portal.importing.tables.account import Account
-from services.portal.importing.tables.cells import Grid, Problem
-from services.portal.papers.layout.dates import to_day
-from services.portal.papers.layout.details import Details
-from services.portal.papers.layout.letterheads import complete_number
-from services.portal.papers.layout.signers import symbol_by_name
+from services.portal.importing.account import Account
+from services.portal.importing.cells import Grid, Problem
+from services.portal.papers.dates import to_day
+from services.portal.papers.details import Details
+from services.portal.papers.letterheads import complete_number
+from services.portal.papers.signers import symbol_by_name
 from services.portal.staff_honours.details import LABELS, DecisionDetails, plain, stored_details
 from services.portal.staff_honours.layout import (
     latest_appraised_year,

@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 
-from services.portal.importing.tables.answers import digest
-from services.portal.importing.tables.values import (
+from services.portal.importing.answers import digest
+from services.portal.importing.values import (
     Parsed,
     parse_date,
     parse_periods,
@@ -15,10 +15,10 @@ from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.layout import Column, Layout, year_options
 from thidua.words.codes import Word
 from thidua.words.years import CALENDAR, YearKind
-lazy from services.portal.importing.tables.account import Account
-lazy from services.portal.importing.tables.cells import Cell, Problem
-lazy from services.portal.importing.tables.headers import ColumnSpec
-lazy from services.portal.importing.tables.tables import Row
+lazy from services.portal.importing.account import Account
+lazy from services.portal.importing.cells import Cell, Problem
+lazy from services.portal.importing.headers import ColumnSpec
+lazy from services.portal.importing.tables import Row
 lazy from thidua.honours.records import Record
 
 _MAX_NAMED: Final = 5

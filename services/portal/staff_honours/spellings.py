@@ -5,8 +5,8 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Final
 
-from services.portal.importing.tables.cells import is_none_mark
-from services.portal.importing.tables.values import Parsed, parse_term, unknown_words
+from services.portal.importing.cells import is_none_mark
+from services.portal.importing.values import Parsed, parse_term, unknown_words
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
 lazy from thidua.contracts.units import Honour

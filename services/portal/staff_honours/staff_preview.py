@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from services.portal.importing.pages.preview import ImportKind, Preview
-from services.portal.importing.tables.account import RecordField
-from services.portal.importing.tables.source_view import page_of
+from services.portal.features.importing.preview import ImportKind, Preview
+from services.portal.importing.account import RecordField
+from services.portal.importing.source_view import page_of
 from services.portal.staff_honours import columns
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.conduct_cells import DISCIPLINE

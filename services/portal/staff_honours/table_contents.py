@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
-from services.portal.importing.tables.values import parse_periods, parse_year
+from services.portal.importing.values import parse_periods, parse_year
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.spellings import CLASS_NAMES, UNKNOWN
 from thidua.words.codes import Word

@@ -4,9 +4,9 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from services.portal.importing.pages.awards import AWARD
-from services.portal.importing.tables.answers import column_property_key, table_key
-from services.portal.importing.tables.cells import Cell, Problem
+from services.portal.features.importing.awards import AWARD
+from services.portal.importing.answers import column_property_key, table_key
+from services.portal.importing.cells import Cell, Problem
 from services.portal.staff_honours import columns
 from services.portal.staff_honours import spellings as words
 from services.portal.staff_honours.source_cells import (
@@ -19,8 +19,8 @@ from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.honours.records import UNDATED
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.tables import Row
-lazy from services.portal.importing.tables.values import Period
+lazy from services.portal.importing.tables import Row
+lazy from services.portal.importing.values import Period
 lazy from services.portal.staff_honours.year_cells import YearReader
 lazy from thidua.contracts.units import Honour, HonourRulesSetV2
 

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 lazy import xlsxwriter  # keeps office libraries out of startup
 
-from services.portal.importing.tables.answers import digest
+from services.portal.importing.answers import digest
 from services.portal.staff_honours import columns
 from services.portal.staff_honours.spellings import CLASS_NAMES, LEVEL_NAMES, PROPOSED, UNKNOWN
 from thidua.honours.records import UNDATED, Entry, Record

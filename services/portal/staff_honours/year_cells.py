@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import Final
 
-from services.portal.importing.tables.values import (
+from services.portal.importing.values import (
     Period,
     parse_date,
     parse_periods,
@@ -15,7 +15,7 @@ from services.portal.staff_honours import columns
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 from thidua.words.years import SCHOOL, YearKind
-lazy from services.portal.importing.tables.tables import Table
+lazy from services.portal.importing.tables import Table
 lazy from services.portal.staff_honours.source_cells import SourceCell
 
 _SCHOOL: Final = re.compile(

@@ -6,13 +6,13 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Final
 
-from services.portal.importing.tables.cells import Problem
+from services.portal.importing.cells import Problem
 from thidua.contracts import units as u
 from thidua.honours.decisions import SignedSheet, match_records
 from thidua.honours.evaluation import evaluate
 from thidua.honours.frozen import DecidedRecord, FrozenSheet
 from thidua.words.codes import Word
-lazy from services.portal.importing.tables.account import Account
+lazy from services.portal.importing.account import Account
 lazy from thidua.deciding.registry import Registry
 lazy from thidua.honours.records import Record
 lazy from thidua.words.years import YearKind

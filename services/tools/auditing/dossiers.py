@@ -5,15 +5,15 @@ from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.layout.details import Details
-from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
-from services.portal.papers.layout.provenance import provenance_at_position
-from services.portal.papers.pages.dossier import (
+from services.portal.features.papers.dossier import (
     Attachment,
     build_dossier,
     render_cluster_wide_drafts,
 )
+from services.portal.papers.ballot_archives import BallotArchiveCache
+from services.portal.papers.details import Details
+from services.portal.papers.packing import MAX_DOSSIER_BYTES
+from services.portal.papers.provenance import provenance_at_position
 from services.reporting.read_models.awards.award_queries import read_awards
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document

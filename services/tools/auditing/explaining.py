@@ -14,8 +14,8 @@ from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
 from thidua.text import display_date
 from thidua.words.codes import WORDS
-lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-lazy from services.portal.papers.pages.filed_papers import FiledPapers
+lazy from services.portal.features.papers.filed_papers import FiledPapers
+lazy from services.portal.papers.ballot_archives import BallotArchiveCache
 lazy from services.reporting.read_models.log.timeline import timeline_entries_at_positions
 lazy from services.reporting.read_models.recording.records import Record, open_disputes
 lazy from services.tools.auditing.awarding import explain_award

@@ -5,11 +5,11 @@ from contextlib import contextmanager
 from functools import cache
 from typing import Final
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.layout.blocks import DRAFT_NOTICE
-from services.portal.papers.layout.provenance import provenance_at_position
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
-from services.portal.papers.pages.filed_papers import FiledPapers
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS
+from services.portal.features.papers.filed_papers import FiledPapers
+from services.portal.papers.ballot_archives import BallotArchiveCache
+from services.portal.papers.blocks import DRAFT_NOTICE
+from services.portal.papers.provenance import provenance_at_position
 from services.reporting.engine.withholding import TextMask
 from services.reporting.read_models.log.entries import timeline
 from services.reporting.read_models.log.timeline import timeline_entries_at_positions

@@ -9,11 +9,11 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.layout.provenance import provenance_at_position
-from services.portal.papers.layout.word import to_word
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.papers.ballot_archives import BallotArchiveCache
+from services.portal.papers.provenance import provenance_at_position
+from services.portal.papers.word import to_word
 from services.reporting.read_models.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from thidua.errors import RejectError

@@ -17,7 +17,7 @@ from thidua.contracts.commendations import CommendationDecided
 from thidua.language import both, concat
 from thidua.text import display_number
 from thidua.words.codes import WORDS
-lazy from services.portal.papers.layout.blocks import Grant
+lazy from services.portal.papers.blocks import Grant
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 lazy from services.tools.auditing.facts import CycleEvents
 lazy from thidua.audit.paper_differences import FilledBlank

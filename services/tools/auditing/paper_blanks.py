@@ -17,9 +17,9 @@ from operator import itemgetter
 from typing import Final
 
 from services.portal.core.rendering.errors import InvalidDetailError
-from services.portal.papers.layout.blocks import DraftingInstruction, OfficialDocument, Signature
-from services.portal.papers.layout.dates import format_date
-from services.portal.papers.layout.details import TICK, Blank, Details
+from services.portal.papers.blocks import DraftingInstruction, OfficialDocument, Signature
+from services.portal.papers.dates import format_date
+from services.portal.papers.details import TICK, Blank, Details
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
 from thidua.audit.office_package import Line, make_lines
 from thidua.audit.paper_differences import Difference, FilledBlank

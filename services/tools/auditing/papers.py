@@ -8,11 +8,11 @@ from pathlib import Path
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.layout.details import Details
-from services.portal.papers.layout.provenance import provenance_at_position
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
-from services.portal.papers.pages.files import render_files
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS
+from services.portal.features.papers.files import render_files
+from services.portal.papers.ballot_archives import BallotArchiveCache
+from services.portal.papers.details import Details
+from services.portal.papers.provenance import provenance_at_position
 from services.reporting.read_models.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document

@@ -6,21 +6,21 @@ from dataclasses import astuple, replace
 from itertools import pairwise
 from typing import Final, NamedTuple
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.pages.catalogue import (
+from services.portal.features.papers.catalogue import (
     DOCUMENT_KINDS,
     available_documents,
     build_document,
 )
-from services.portal.papers.pages.files import file_extensions, render_file
+from services.portal.features.papers.files import file_extensions, render_file
+from services.portal.papers.ballot_archives import BallotArchiveCache
 from services.reporting.read_models.year.cycles import Cycle, all_cycles
 from services.tools.auditing.paper_blanks import BlankSearch
 from thidua.audit.inspection import RebuiltPaper
 from thidua.audit.paper_files import Content, read_content
 from thidua.excel.container import unpacked
-lazy from services.portal.papers.layout.blocks import OfficialDocument
-lazy from services.portal.papers.layout.details import Details
-lazy from services.portal.papers.layout.provenance import Provenance
+lazy from services.portal.papers.blocks import OfficialDocument
+lazy from services.portal.papers.details import Details
+lazy from services.portal.papers.provenance import Provenance
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 lazy from thidua.audit.office_package import Line
 

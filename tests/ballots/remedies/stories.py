@@ -4,8 +4,8 @@ from contextlib import contextmanager
 from datetime import timedelta
 from functools import cache
 
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.pages.filed_papers import FiledPapers
+from services.portal.features.papers.filed_papers import FiledPapers
+from services.portal.papers.ballot_archives import BallotArchiveCache
 from services.reporting.engine.database import open_engine
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year

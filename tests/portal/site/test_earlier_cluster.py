@@ -12,7 +12,7 @@ from services.archive.store import SealedLog
 from services.portal.core import history_cache
 from services.portal.core.ledger.earlier_years import LazyCycleStateLoader
 from services.portal.core.ledger.ledger import LiveLedger
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS
 from services.portal.site import add_site
 from services.reporting.engine.database import open_engine, sqlite_url
 from services.reporting.engine.snapshot import read_snapshot

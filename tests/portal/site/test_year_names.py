@@ -21,6 +21,9 @@ from services.reporting.read_models.log.entries import timeline
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
 from tests.notifications.service import Service
+from tests.portal.features.importing.review_page import Form, events_of
+from tests.portal.features.papers.filled_papers import FILE, papers_of, texts
+from tests.portal.features.papers.office_year import RULES, VOTED, document, publish
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
@@ -30,9 +33,6 @@ from tests.portal.features.workspace.office import (
     new_cluster,
     text_of,
 )
-from tests.portal.importing.pages.review_page import Form, events_of
-from tests.portal.papers.pages.filled_papers import FILE, papers_of, texts
-from tests.portal.papers.pages.office_year import RULES, VOTED, document, publish
 from tests.portal.staff_honours.example import Clerk, to_xlsx
 from tests.portal.support.html import Page
 from tests.portal.support.navigation import listed_forms

@@ -1,8 +1,8 @@
 """Reading a staff workbook as the review page does."""
 
 from services.portal.features.rulebook.honour_rules import honour_template
-from services.portal.importing.tables.account import Account
-from services.portal.importing.tables.grids import parse_grids
+from services.portal.importing.account import Account
+from services.portal.importing.grids import parse_grids
 from services.portal.staff_honours.layout import latest_appraised_year
 from services.portal.staff_honours.reading import Reading, find_staff_tables
 from tests.portal.staff_honours.example import to_xlsx

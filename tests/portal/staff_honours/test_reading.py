@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from services.portal.importing.tables.account import Account
-from services.portal.importing.tables.grids import parse_grids
+from services.portal.importing.account import Account
+from services.portal.importing.grids import parse_grids
 from services.portal.staff_honours.reading import (
     Reading,
     find_staff_tables,

@@ -6,8 +6,8 @@ import re
 import openpyxl
 import pytest
 
-from services.portal.importing.tables.account import Account
-from services.portal.importing.tables.cells import Grid
+from services.portal.importing.account import Account
+from services.portal.importing.cells import Grid
 from services.portal.staff_honours.reading import Reading, find_staff_tables
 from services.portal.staff_honours.workbook import write_workbook
 from tests.portal.features.workspace.office import text_of

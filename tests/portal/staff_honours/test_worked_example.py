@@ -13,8 +13,8 @@ import pytest
 from services.portal.core.ledger.ledger import Ledger
 from services.portal.staff_honours.documents import DOCUMENTS
 from services.portal.staff_honours.sitting import MAX_PERSONS
+from tests.portal.features.importing.review_page import Form
 from tests.portal.features.workspace.office import text_of
-from tests.portal.importing.pages.review_page import Form
 from tests.portal.staff_honours.example import (
     DETAILS,
     NAMES,

@@ -3,14 +3,14 @@
 from datetime import date
 from decimal import Decimal
 
-from services.portal.importing.pages import awards, criteria, targets, units
-from services.portal.importing.pages.outline import CriteriaOutline
-from services.portal.importing.pages.score_layouts import ScoreLayouts
-from services.portal.importing.pages.scores import Scores
-from services.portal.importing.tables.account import Account
-from services.portal.importing.tables.grids import parse_grids
-from services.portal.importing.tables.review import review_upload
-from services.portal.importing.tables.titles import check_titles
+from services.portal.features.importing import awards, criteria, targets, units
+from services.portal.features.importing.outline import CriteriaOutline
+from services.portal.features.importing.score_layouts import ScoreLayouts
+from services.portal.features.importing.scores import Scores
+from services.portal.importing.account import Account
+from services.portal.importing.grids import parse_grids
+from services.portal.importing.review import review_upload
+from services.portal.importing.titles import check_titles
 from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding.registry import Name, Registry, Unit
 from thidua.excel.rules import Named

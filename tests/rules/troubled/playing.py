@@ -5,7 +5,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
+from services.portal.features.papers.catalogue import DOCUMENT_KINDS
 from tests.rules.troubled import api, exports, forms, founding, pages, papers, stages, sums
 from tests.rules.troubled.changes import change_registry, draw_changes, end_term
 from tests.rules.troubled.offered.inspection import play_and_inspect

@@ -15,9 +15,9 @@ from services.door.outcomes import UnloggedResponse
 from services.door.recent_events import RecentEventCache
 from services.door.responses import dry_run_response
 from services.portal.features.conference.conference import titles_awarded_by_consensus
-from services.portal.papers.layout import blocks as a
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.pages.catalogue import available_documents, build_document
+from services.portal.features.papers.catalogue import available_documents, build_document
+from services.portal.papers import blocks as a
+from services.portal.papers.ballot_archives import BallotArchiveCache
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.read_models.pledge.pledge_queries import find_pledge

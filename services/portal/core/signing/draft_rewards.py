@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from datetime import date
 
 from services.portal.core.ledger.base_salary import unrecorded_salary
-from services.portal.papers.layout.blocks import DraftingInstruction
+from services.portal.papers.blocks import DraftingInstruction
 from services.reporting.read_models.rulebook.rules import salaries
 from thidua.clock import local_day
 from thidua.deciding.registry import Registry
 from thidua.text import display_date
 from thidua_server.rules.awards import reward_on, title_for_recipient
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def reward_due(data: DocumentData, code: str, who: str = "unit") -> int | None:

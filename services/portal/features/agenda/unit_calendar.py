@@ -7,7 +7,7 @@ from typing import Final
 from services.portal.core.desk.request_context import ROOT, DeskRequest
 from services.portal.features.agenda.calendar_file import CalendarEntry
 from services.portal.features.home.cycle_view import CycleView, registries_and_cycles_of_unit
-from services.portal.papers.layout.dates import to_day
+from services.portal.papers.dates import to_day
 from services.reporting.read_models.conference.conferences import conferences
 from services.reporting.read_models.inspections import inspections
 from services.reporting.read_models.rulebook.rules import cycle_regulation

@@ -7,8 +7,8 @@ from datetime import date
 
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
 from services.portal.features.conference.minutes import proposing_conference
-from services.portal.papers.layout.amounts import amount_with_words
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.amounts import amount_with_words
+from services.portal.papers.blocks import (
     Annex,
     Block,
     Column,
@@ -18,14 +18,14 @@ from services.portal.papers.layout.blocks import (
     Paragraph,
     Table,
 )
-from services.portal.papers.layout.body import assemble_document, list_with_introduction
-from services.portal.papers.layout.dates import to_day
-from services.portal.papers.layout.decisions import closing_articles, reward_clause
-from services.portal.papers.layout.extracts import as_extract_if_partial
-from services.portal.papers.layout.letterheads import as_of_typed_date
-from services.portal.papers.layout.meetings import cite_minutes
-from services.portal.papers.layout.openings import decision_opening
-from services.portal.papers.layout.subjects import YEAR
+from services.portal.papers.body import assemble_document, list_with_introduction
+from services.portal.papers.dates import to_day
+from services.portal.papers.decisions import closing_articles, reward_clause
+from services.portal.papers.extracts import as_extract_if_partial
+from services.portal.papers.letterheads import as_of_typed_date
+from services.portal.papers.meetings import cite_minutes
+from services.portal.papers.openings import decision_opening
+from services.portal.papers.subjects import YEAR
 from services.reporting.read_models.awards.award_queries import Award, decisions_of_day, read_awards
 from services.reporting.read_models.awards.progress_queries import read_award_progress
 from thidua_server.rules.awards import has_council_approved
@@ -33,7 +33,7 @@ from thidua_server.rules.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def decision_codes(data: DocumentData) -> list[str]:

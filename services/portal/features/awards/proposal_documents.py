@@ -8,7 +8,7 @@ from typing import Final
 from services.portal.features.conference.minutes import proposing_conference
 from services.portal.features.reports.documents import target_results
 from services.portal.features.voting.counting_minutes import format_percentage
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Annex,
     Block,
     BulletList,
@@ -19,30 +19,30 @@ from services.portal.papers.layout.blocks import (
     Signature,
     Table,
 )
-from services.portal.papers.layout.body import (
+from services.portal.papers.body import (
     assemble_document,
     end_with_full_stop,
     list_with_introduction,
     split_paragraphs,
     typed_paragraphs,
 )
-from services.portal.papers.layout.dates import format_date, to_day
-from services.portal.papers.layout.decisions import requested_action
-from services.portal.papers.layout.meetings import held_at, time_of
-from services.portal.papers.layout.openings import (
+from services.portal.papers.dates import format_date, to_day
+from services.portal.papers.decisions import requested_action
+from services.portal.papers.meetings import held_at, time_of
+from services.portal.papers.openings import (
     authority_document_opening,
     cluster_document_opening,
     letter_opening,
     unit_document_opening,
 )
-from services.portal.papers.layout.signatures import (
+from services.portal.papers.signatures import (
     chair_signature_blocks,
     letter_signature_blocks,
     person_with_signature,
     signature_block,
     unit_head_signature,
 )
-from services.portal.papers.layout.subjects import year_subject_if
+from services.portal.papers.subjects import year_subject_if
 from services.reporting.read_models.awards.award_queries import Award, read_awards
 from services.reporting.read_models.awards.statistics import awards_only_imported
 from services.reporting.read_models.classes import read_performance_classes
@@ -54,7 +54,7 @@ from thidua_server.rules.body_names import (
     SHORT_BLANK,
     submission_addressee,
 )
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 lazy from thidua_server.rules.award_progress import State
 
 _YEARS_BACK: Final = 5

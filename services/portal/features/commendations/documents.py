@@ -4,25 +4,25 @@ from dataclasses import replace
 from typing import Final
 
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
-from services.portal.papers.layout.blocks import Grant, OfficialDocument, Paragraph
-from services.portal.papers.layout.body import (
+from services.portal.papers.blocks import Grant, OfficialDocument, Paragraph
+from services.portal.papers.body import (
     assemble_document,
     end_with_full_stop,
     split_paragraphs,
 )
-from services.portal.papers.layout.decisions import (
+from services.portal.papers.decisions import (
     closing_articles,
     requested_action,
     reward_clause,
 )
-from services.portal.papers.layout.extracts import as_extract_if_partial
-from services.portal.papers.layout.letterheads import as_of_typed_date
-from services.portal.papers.layout.openings import decision_opening, unit_document_opening
-from services.portal.papers.layout.signatures import signature_block, unit_head_signature
+from services.portal.papers.extracts import as_extract_if_partial
+from services.portal.papers.letterheads import as_of_typed_date
+from services.portal.papers.openings import decision_opening, unit_document_opening
+from services.portal.papers.signatures import signature_block, unit_head_signature
 from services.reporting.read_models.awards.award_queries import decisions_of_day
 from services.reporting.read_models.commendations import Commendation, list_commendations
 from thidua_server.rules.body_names import submission_addressee
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 _KINDS: Final = {"sudden": "khen thưởng đột xuất", "thematic": "khen thưởng theo chuyên đề"}
 _ACTIVE_STATES: Final = ("proposed", "decided")

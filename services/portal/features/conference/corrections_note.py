@@ -17,7 +17,7 @@ from services.portal.features.conference.minutes import (
     opened_conferences,
     written_at,
 )
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Column,
     LegalBases,
     Note,
@@ -26,14 +26,14 @@ from services.portal.papers.layout.blocks import (
     Signatures,
     Table,
 )
-from services.portal.papers.layout.body import assemble_document
-from services.portal.papers.layout.dates import format_date, to_day
-from services.portal.papers.layout.document_data import DocumentData
-from services.portal.papers.layout.history import data_at_positions, source_positions
-from services.portal.papers.layout.meetings import cite_minutes, conference_role, held_at
-from services.portal.papers.layout.openings import cluster_document_opening
-from services.portal.papers.layout.signatures import signature_block
-from services.portal.papers.layout.statements import Difference, read_statements
+from services.portal.papers.body import assemble_document
+from services.portal.papers.dates import format_date, to_day
+from services.portal.papers.document_data import DocumentData
+from services.portal.papers.history import data_at_positions, source_positions
+from services.portal.papers.meetings import cite_minutes, conference_role, held_at
+from services.portal.papers.openings import cluster_document_opening
+from services.portal.papers.signatures import signature_block
+from services.portal.papers.statements import Difference, read_statements
 from services.reporting.read_models.log.corrections import (
     Replacement,
     list_corrections,

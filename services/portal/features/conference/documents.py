@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 from services.portal.features.conference.slips import read_slips
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Column,
     OfficialDocument,
     Paragraph,
@@ -13,12 +13,12 @@ from services.portal.papers.layout.blocks import (
     Table,
     Title,
 )
-from services.portal.papers.layout.body import assemble_document, list_with_introduction
-from services.portal.papers.layout.dates import format_date
-from services.portal.papers.layout.meetings import conference_place, conference_start
-from services.portal.papers.layout.openings import cluster_document_opening
-from services.portal.papers.layout.signatures import chair_signature_blocks
-from services.portal.papers.layout.subjects import without_duplicates
+from services.portal.papers.body import assemble_document, list_with_introduction
+from services.portal.papers.dates import format_date
+from services.portal.papers.meetings import conference_place, conference_start
+from services.portal.papers.openings import cluster_document_opening
+from services.portal.papers.signatures import chair_signature_blocks
+from services.portal.papers.subjects import without_duplicates
 from services.reporting.read_models.conference.conferences import (
     Conference,
     conferences,
@@ -26,7 +26,7 @@ from services.reporting.read_models.conference.conferences import (
 )
 from services.reporting.read_models.conference.standing import read_meeting_kinds
 from services.reporting.read_models.voting.ballot_queries import ballot_summaries, list_ballots
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def find_conference(data: DocumentData) -> Conference | None:

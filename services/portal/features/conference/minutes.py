@@ -14,7 +14,7 @@ from services.portal.features.conference.minutes_votes import (
 )
 from services.portal.features.pledge.documents import signed_targets_table
 from services.portal.features.scoring.documents import left_out_notes, ranking_notes, ranking_table
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Block,
     BulletList,
     Heading,
@@ -22,13 +22,13 @@ from services.portal.papers.layout.blocks import (
     Paragraph,
     Subheading,
 )
-from services.portal.papers.layout.body import (
+from services.portal.papers.body import (
     assemble_document,
     list_with_introduction,
     split_paragraphs,
 )
-from services.portal.papers.layout.dates import format_time, to_day
-from services.portal.papers.layout.meetings import (
+from services.portal.papers.dates import format_time, to_day
+from services.portal.papers.meetings import (
     conference_place,
     conference_role,
     conference_start,
@@ -36,8 +36,8 @@ from services.portal.papers.layout.meetings import (
     held_at,
     time_of,
 )
-from services.portal.papers.layout.openings import cluster_document_opening
-from services.portal.papers.layout.signatures import signature_block
+from services.portal.papers.openings import cluster_document_opening
+from services.portal.papers.signatures import signature_block
 from services.reporting.read_models.conference.attendance import Sitting, list_sittings
 from services.reporting.read_models.conference.conference_records import read_vote_records
 from services.reporting.read_models.conference.conferences import (
@@ -56,7 +56,7 @@ from services.reporting.read_models.voting.ballot_queries import (
 )
 from services.reporting.read_models.voting.outdated import list_ballot_annulments
 from thidua.contracts.ballots import ConferenceClosed
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 lazy from services.reporting.read_models.awards.award_queries import Award
 
 SCORES_TITLE: Final = "Chấm điểm, xếp hạng thi đua"

@@ -5,14 +5,14 @@ from services.portal.features.voting.counting_minutes import (
     format_percentage,
     remark_on_blank_votes,
 )
-from services.portal.papers.layout.blocks import Block, Column, Paragraph, Table
-from services.portal.papers.layout.body import end_with_full_stop
-from services.portal.papers.layout.meetings import describe_attendance_change
+from services.portal.papers.blocks import Block, Column, Paragraph, Table
+from services.portal.papers.body import end_with_full_stop
+from services.portal.papers.meetings import describe_attendance_change
 from services.reporting.read_models.conference.attendance import changes_during_ballot
 from services.reporting.read_models.voting.ballot_queries import Ballot, ballot_details
 from services.reporting.read_models.voting.conclusion import describe_ballot_outcome
 from services.reporting.read_models.voting.slips import count_slips
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def is_election(ballot: Ballot) -> bool:

@@ -2,10 +2,10 @@
 
 from services.ballots.queries import JUDGE, Slip, YearEndState
 from services.portal.core.ledger.ledger import replay_subjects
-from services.portal.papers.layout.history import source_positions
+from services.portal.papers.history import source_positions
 from services.reporting.read_models.registry.units import authorities
 from thidua.clock import local_day
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def read_slips(data: DocumentData) -> dict[str, Slip]:

@@ -11,8 +11,8 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.dossiers.dossiers import group_by_section, proposed_units
-from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
-from services.portal.papers.pages.dossier import uploaded_files
+from services.portal.features.papers.dossier import uploaded_files
+from services.portal.papers.packing import MAX_DOSSIER_BYTES
 from services.reporting.read_models.awards.award_queries import read_awards
 from services.reporting.read_models.awards.council_results import read_council_results
 from services.reporting.read_models.evidence.file_signatures import read_signature_findings

@@ -17,7 +17,7 @@ from services.portal.features.dossiers.date_checks import (
 )
 from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
 from services.portal.features.dossiers.dossiers_page import dossier_pages
-from services.portal.papers.pages.dossier import missing_documents
+from services.portal.features.papers.dossier import missing_documents
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.read_models.awards.progress_queries import read_award_progress
 from services.reporting.read_models.dossier_queries import Dossier, list_dossiers

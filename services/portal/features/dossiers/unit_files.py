@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from services.portal.features.dossiers.dossiers import ProposedUnit, proposed_units
-from services.portal.papers.pages.dossier import uploaded_files
+from services.portal.features.papers.dossier import uploaded_files
 from services.reporting.read_models.awards.progress_queries import read_award_progress
 from services.reporting.read_models.evidence.file_signatures import read_signature_findings
 from services.reporting.read_models.evidence.signed_papers import SignedPaper, list_signed_documents

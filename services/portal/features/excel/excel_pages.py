@@ -11,7 +11,7 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.excel.excel_rules import form_rules
-from services.portal.importing.tables.excel_files import (
+from services.portal.importing.excel_files import (
     ACCEPTED_EXTENSIONS,
     HTTP_STATUS_BY_ERROR,
     XLSX,
@@ -19,7 +19,7 @@ from services.portal.importing.tables.excel_files import (
     annotated_workbook_url,
     data_url,
 )
-from services.portal.importing.tables.parsers import FormValidationResult, check_form_of_any_kind
+from services.portal.importing.parsers import FormValidationResult, check_form_of_any_kind
 from services.reporting.read_models.year.cycles import all_cycles
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE

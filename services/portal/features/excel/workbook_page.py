@@ -14,14 +14,14 @@ from services.portal.core.desk.tasks import Task
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.features.excel.workbooks import match_to_tasks, workbook_rules_for_unit
-from services.portal.importing.tables.excel_files import (
+from services.portal.importing.excel_files import (
     ACCEPTED_EXTENSIONS,
     HTTP_STATUS_BY_ERROR,
     XLSX,
     WorkbookReader,
     annotated_workbook_url,
 )
-from services.portal.importing.tables.parsers import FormValidationResult, check_task_form
+from services.portal.importing.parsers import FormValidationResult, check_task_form
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
 from thidua.excel.checking import Report

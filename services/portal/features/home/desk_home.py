@@ -37,7 +37,7 @@ from services.portal.features.officers.secretaries import former_secretaries
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
 from services.portal.features.reports.replacement_notices import replacement_notices
 from services.portal.features.secret_ballots.secret_tasks import desk_secret_tasks
-from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
+from services.portal.papers.packing import MAX_DOSSIER_BYTES
 from services.reporting.read_models.filed_papers import outdated_results_and_papers
 from services.reporting.read_models.keys.invitations import find_invitations
 from services.reporting.read_models.log.timeline import timeline_entries

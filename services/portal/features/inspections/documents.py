@@ -1,6 +1,6 @@
 """The documents of an inspection: its plan, and the minutes signed by the team and the inspected units."""
 
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Block,
     BulletList,
     Column,
@@ -10,21 +10,21 @@ from services.portal.papers.layout.blocks import (
     Signature,
     Table,
 )
-from services.portal.papers.layout.body import (
+from services.portal.papers.body import (
     assemble_document,
     split_paragraphs,
     typed_paragraphs,
 )
-from services.portal.papers.layout.dates import format_date
-from services.portal.papers.layout.openings import cluster_document_opening
-from services.portal.papers.layout.signatures import (
+from services.portal.papers.dates import format_date
+from services.portal.papers.openings import cluster_document_opening
+from services.portal.papers.signatures import (
     chair_signature_blocks,
     person_with_signature,
     signature_block,
     unit_head_name,
 )
 from services.reporting.read_models.inspections import Inspection, list_inspections
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def inspection_codes(data: DocumentData) -> list[str]:

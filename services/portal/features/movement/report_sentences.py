@@ -2,13 +2,13 @@
 
 from dataclasses import replace
 
-from services.portal.papers.layout.blocks import Block, Paragraph
-from services.portal.papers.layout.body import end_with_full_stop, list_with_introduction
+from services.portal.papers.blocks import Block, Paragraph
+from services.portal.papers.body import end_with_full_stop, list_with_introduction
 from services.reporting.read_models.commendations import list_commendations
 from services.reporting.read_models.inspections import list_inspections
 from services.reporting.read_models.movement import list_good_practice_examples
 from thidua_server.rules.body_names import DOTS
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def describe_good_practices(data: DocumentData, unit: str) -> tuple[str, ...]:

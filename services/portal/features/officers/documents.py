@@ -3,14 +3,14 @@
 from dataclasses import replace
 from datetime import date
 
-from services.portal.papers.layout.blocks import BulletList, OfficialDocument, Paragraph
-from services.portal.papers.layout.body import assemble_document
-from services.portal.papers.layout.extracts import as_extract_if_partial
-from services.portal.papers.layout.legal_bases import decision_number
-from services.portal.papers.layout.letterheads import as_of_typed_date
-from services.portal.papers.layout.openings import decision_opening
-from services.portal.papers.layout.signatures import authority_signature_blocks
-from services.portal.papers.layout.subjects import YEAR
+from services.portal.papers.blocks import BulletList, OfficialDocument, Paragraph
+from services.portal.papers.body import assemble_document
+from services.portal.papers.extracts import as_extract_if_partial
+from services.portal.papers.legal_bases import decision_number
+from services.portal.papers.letterheads import as_of_typed_date
+from services.portal.papers.openings import decision_opening
+from services.portal.papers.signatures import authority_signature_blocks
+from services.portal.papers.subjects import YEAR
 from services.reporting.read_models.officers.officers import (
     OfficerStep,
     list_officer_steps,
@@ -18,7 +18,7 @@ from services.reporting.read_models.officers.officers import (
 )
 from services.reporting.read_models.officers.seats import read_seats
 from thidua.text import display_date
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 lazy from thidua_server.rules.seats import Term
 
 

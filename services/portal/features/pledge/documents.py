@@ -1,7 +1,7 @@
 """The documents that start a year: the movement plan, a unit's registration and the pledge."""
 
 from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Annex,
     Block,
     BulletList,
@@ -13,24 +13,24 @@ from services.portal.papers.layout.blocks import (
     Signatures,
     Table,
 )
-from services.portal.papers.layout.body import (
+from services.portal.papers.body import (
     assemble_document,
     list_with_introduction,
     numbered_sections,
     split_paragraphs,
     typed_paragraphs,
 )
-from services.portal.papers.layout.dates import format_date
-from services.portal.papers.layout.openings import cluster_document_opening, unit_document_opening
-from services.portal.papers.layout.signatures import (
+from services.portal.papers.dates import format_date
+from services.portal.papers.openings import cluster_document_opening, unit_document_opening
+from services.portal.papers.signatures import (
     chair_signature_blocks,
     signature_block,
     unit_head_name,
     unit_head_signature,
     unit_signer,
 )
-from services.portal.papers.layout.signers import roles_for_position
-from services.portal.papers.layout.subjects import year_subject_if
+from services.portal.papers.signers import roles_for_position
+from services.portal.papers.subjects import year_subject_if
 from services.reporting.read_models.pledge.pledge_queries import (
     Pledge,
     find_campaign_launch,
@@ -42,7 +42,7 @@ from services.reporting.read_models.recording.records import paper_records_at_po
 from services.reporting.read_models.year.board import last_valid_day
 from services.reporting.read_models.year.cycles import steps
 from thidua_server.rules.body_names import DOTS
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def build_campaign_plan(data: DocumentData) -> OfficialDocument | None:

@@ -9,8 +9,8 @@ from typing import TypeAlias
 
 lazy from sqlalchemy import Table
 
-from services.portal.papers.layout.blocks import Note
-from services.portal.papers.layout.document_data import DocumentData
+from services.portal.papers.blocks import Note
+from services.portal.papers.document_data import DocumentData
 from services.reporting.read_models.conference.conferences import conferences
 from services.reporting.read_models.pledge.pledge_queries import find_pledge
 from services.reporting.read_models.recording.records import Record, paper_records_at_positions

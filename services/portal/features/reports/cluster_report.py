@@ -24,24 +24,24 @@ from services.portal.features.scoring.documents import (
     ranking_table,
     units_with_scoring_table,
 )
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Annex,
     Block,
     OfficialDocument,
     Paragraph,
     Subheading,
 )
-from services.portal.papers.layout.body import (
+from services.portal.papers.body import (
     assemble_document,
     end_with_full_stop,
     list_with_introduction,
     numbered_sections,
     typed_paragraphs,
 )
-from services.portal.papers.layout.dates import format_date
-from services.portal.papers.layout.openings import cluster_document_opening
-from services.portal.papers.layout.signatures import chair_signature_blocks
-from services.portal.papers.layout.subjects import current_and_former_members, year_subject_if
+from services.portal.papers.dates import format_date
+from services.portal.papers.openings import cluster_document_opening
+from services.portal.papers.signatures import chair_signature_blocks
+from services.portal.papers.subjects import current_and_former_members, year_subject_if
 from services.reporting.read_models.conference import conferences
 from services.reporting.read_models.inspections import list_inspections
 from services.reporting.read_models.pledge.pledge_queries import (
@@ -53,7 +53,7 @@ from services.reporting.read_models.reports.report_queries import submitted_repo
 from services.reporting.read_models.scoring.ranking import find_ranking
 from services.reporting.read_models.year.board import read_progress_board
 from thidua_server.rules.body_names import DOTS
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def build_cluster_report(data: DocumentData) -> OfficialDocument:

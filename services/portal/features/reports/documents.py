@@ -17,23 +17,23 @@ from services.portal.features.reports.figures import (
     PAPER_REPORT_SUMMARY,
     figure_name,
 )
-from services.portal.papers.layout.blocks import Block, Column, OfficialDocument, Paragraph, Table
-from services.portal.papers.layout.body import (
+from services.portal.papers.blocks import Block, Column, OfficialDocument, Paragraph, Table
+from services.portal.papers.body import (
     assemble_document,
     list_with_introduction,
     numbered_sections,
     split_paragraphs,
     typed_paragraphs,
 )
-from services.portal.papers.layout.openings import unit_document_opening
-from services.portal.papers.layout.signatures import signature_block, unit_head_signature
+from services.portal.papers.openings import unit_document_opening
+from services.portal.papers.signatures import signature_block, unit_head_signature
 from services.reporting.read_models.pledge.pledge_queries import find_pledge
 from services.reporting.read_models.pledge.target_results import carried_over, declining_units
 from services.reporting.read_models.reports.report_queries import find_report, submitted_reports
 from services.reporting.read_models.seasons import half_year_end
 from thidua_server.rules.body_names import DOTS
 from thidua_server.rules.pledge import target_applies
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 _HEADINGS_BY_KIND: Final = {
     "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from datetime import date
 
-from services.portal.papers.layout.subjects import YEAR
+from services.portal.papers.subjects import YEAR
 from services.reporting.engine.projected_entry import read_batch
 from services.reporting.read_models.log.corrections import earlier_publications
 from services.reporting.read_models.pledge.target_results import (
@@ -12,7 +12,7 @@ from services.reporting.read_models.pledge.target_results import (
     reported_values,
 )
 from thidua.contracts.pledges import TargetResultReportedV2
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 
 
 def values_until(

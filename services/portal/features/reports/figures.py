@@ -9,8 +9,8 @@ from typing import Final
 
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.reports.earlier_results import values_until
-from services.portal.papers.layout.blocks import Block, Column, Paragraph, Table
-from services.portal.papers.layout.names import slug
+from services.portal.papers.blocks import Block, Column, Paragraph, Table
+from services.portal.papers.names import slug
 from services.reporting.read_models.pledge.pledge_queries import PledgeTarget, find_pledge
 from services.reporting.read_models.pledge.target_results import (
     ReportedValue,
@@ -20,7 +20,7 @@ from services.reporting.read_models.pledge.target_results import (
 )
 from thidua.excel.wording import comparable
 from thidua_server.rules.pledge import target_applies
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 lazy from services.reporting.read_models.pledge.counted_results import CountedResult
 
 PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy."

@@ -10,14 +10,14 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
 from services.portal.core.field_names import event_field
-from services.portal.papers.layout.blocks import Block, Heading, OfficialDocument, Paragraph, Title
-from services.portal.papers.layout.packing import reproducible_zip
+from services.portal.papers.blocks import Block, Heading, OfficialDocument, Paragraph, Title
+from services.portal.papers.packing import reproducible_zip
 from thidua.clock import parse_instant
 from thidua.text import search_form
 lazy from services.portal.core.desk.submissions import Submission
 lazy from services.portal.core.rendering.formatting import Formatter
-lazy from services.portal.papers.layout.provenance import Provenance
-lazy from services.portal.papers.layout.word import to_word  # keeps the Word library out of startup
+lazy from services.portal.papers.provenance import Provenance
+lazy from services.portal.papers.word import to_word  # keeps the Word library out of startup
 
 _MAX_STEM_LENGTH: Final = 120
 """The longest file name without extension; Windows limits a whole path to 260 characters."""

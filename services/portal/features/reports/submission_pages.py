@@ -19,8 +19,8 @@ from services.portal.features.reports.report_archive import (
     file_stem,
     zip_report_documents,
 )
-from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
-from services.portal.papers.layout.provenance import Provenance
+from services.portal.papers.packing import MAX_DOSSIER_BYTES
+from services.portal.papers.provenance import Provenance
 from services.reporting.read_models.scoring.score_queries import list_uploads_of_file, stored_hashes
 from services.reporting.read_models.takedowns import (
     files_taken_down,

@@ -9,7 +9,7 @@ from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fiel
 from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER, YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
-from services.portal.papers.layout.names import slug
+from services.portal.papers.names import slug
 from services.units import queries as units
 from thidua.contracts.classes import ClassesAdopted, UnitClass
 from thidua.deciding.rule_versions import CLASSES_REDATED_SINCE

@@ -9,7 +9,7 @@ from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
 from services.portal.features.rulebook.spare_rows import spare_keys
-from services.portal.papers.layout.names import slug
+from services.portal.papers.names import slug
 from thidua.contracts.rulebook import AdjustmentItem, BonusItem, ScoringTableV5
 lazy from services.portal.core.workspace.editor import YearEditor
 

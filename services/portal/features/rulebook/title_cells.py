@@ -8,7 +8,7 @@ from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY, YearEditor
 from services.portal.features.rulebook.spare_rows import spare_keys
-from services.portal.papers.layout.names import slug
+from services.portal.papers.names import slug
 from services.reporting.read_models.rulebook.issuers import find_issuer
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2

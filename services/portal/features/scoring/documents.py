@@ -10,7 +10,7 @@ from typing import Final
 from services.portal.core.field_names import with_fields
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Column,
     Heading,
     OfficialDocument,
@@ -18,17 +18,17 @@ from services.portal.papers.layout.blocks import (
     Signature,
     Table,
 )
-from services.portal.papers.layout.body import assemble_document, typed_paragraphs
-from services.portal.papers.layout.dates import format_date, format_period
-from services.portal.papers.layout.names import join_names
-from services.portal.papers.layout.openings import cluster_document_opening, unit_document_opening
-from services.portal.papers.layout.signatures import (
+from services.portal.papers.body import assemble_document, typed_paragraphs
+from services.portal.papers.dates import format_date, format_period
+from services.portal.papers.names import join_names
+from services.portal.papers.openings import cluster_document_opening, unit_document_opening
+from services.portal.papers.signatures import (
     chair_signature_blocks,
     person_with_signature,
     signature_block,
     unit_head_signature,
 )
-from services.portal.papers.layout.subjects import year_subject_if
+from services.portal.papers.subjects import year_subject_if
 from services.reporting.read_models.classes import read_performance_classes
 from services.reporting.read_models.scoring.ranking import (
     RankedUnit,
@@ -53,7 +53,7 @@ from services.reporting.read_models.scoring.total_parts import parts_beside_reas
 from thidua.contracts.rulebook import CriterionV3, ScoringTableV5, parents
 from thidua.deciding.rule_versions import PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE
 from thidua_server.rules.exemption_text import describe_exemption
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 lazy from services.reporting.engine.rows import Row
 
 _POINT_COLUMNS: Final = {

@@ -12,7 +12,11 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.features.help.guide_files import find_sections
-from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, DocumentKind, available_documents
+from services.portal.features.papers.catalogue import (
+    DOCUMENT_KINDS,
+    DocumentKind,
+    available_documents,
+)
 from services.reporting.engine.search_tokens import (
     SearchQuery,
     contains_phrase,
@@ -34,7 +38,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
 lazy from services.portal.core.routing import Site
-lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+lazy from services.portal.papers.ballot_archives import BallotArchiveCache
 lazy from services.reporting.engine.rows import Row
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 

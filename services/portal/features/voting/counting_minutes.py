@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal
 
-from services.portal.papers.layout.meetings import held_at
+from services.portal.papers.meetings import held_at
 from services.reporting.read_models.conference.attendance import (
     AttendanceChange,
     changes_during_ballot,
@@ -33,8 +33,8 @@ from services.reporting.read_models.voting.ballot_queries import (
 )
 from services.reporting.read_models.voting.slips import SlipCount, count_registered, count_slips
 from thidua.clock import LOCAL, parse_instant
-lazy from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.ballot_archives import BallotArchiveCache
+lazy from services.portal.papers.document_data import DocumentData
 lazy from services.reporting.engine.snapshot import ReadSnapshot
 
 

@@ -15,7 +15,7 @@ from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     remark_on_blank_votes,
 )
-from services.portal.papers.layout.blocks import (
+from services.portal.papers.blocks import (
     Block,
     BulletList,
     CodeList,
@@ -27,24 +27,24 @@ from services.portal.papers.layout.blocks import (
     Table,
     Title,
 )
-from services.portal.papers.layout.body import end_with_full_stop, list_with_introduction
-from services.portal.papers.layout.dates import format_date, format_time
-from services.portal.papers.layout.meetings import (
+from services.portal.papers.body import end_with_full_stop, list_with_introduction
+from services.portal.papers.dates import format_date, format_time
+from services.portal.papers.meetings import (
     conference_place,
     conference_role,
     conference_start,
     describe_absentees,
     describe_attendance_change,
 )
-from services.portal.papers.layout.names import join_names
-from services.portal.papers.layout.openings import cluster_document_opening
-from services.portal.papers.layout.signatures import person_with_signature, signature_block
+from services.portal.papers.names import join_names
+from services.portal.papers.openings import cluster_document_opening
+from services.portal.papers.signatures import person_with_signature, signature_block
 from services.reporting.read_models.secret_ballots.secret_queries import registered_units
 from services.reporting.read_models.secret_ballots.share_keepers import share_keepers
 from services.reporting.read_models.voting.ballot_queries import ballot_summaries
 from services.reporting.read_models.voting.conclusion import describe_ballot_outcome
 from thidua.clock import parse_instant
-lazy from services.portal.papers.layout.document_data import DocumentData
+lazy from services.portal.papers.document_data import DocumentData
 lazy from services.reporting.read_models.conference.conferences import Conference
 lazy from services.reporting.read_models.voting.slips import SlipCount
 

@@ -12,9 +12,9 @@ from services.portal.core.forms.form_parsing import parse_form
 from services.portal.core.forms.record_source import SOURCE_FIELDS
 from services.portal.core.forms.thresholds import INVALID_SHARE, parse_proportion
 from services.portal.core.workspace.cells import EXPECTED, parse_value
-from services.portal.importing.pages.registry_imports import UNITS
-from services.portal.importing.pages.year_imports import SCORES, SCORING, TARGETS
-from services.portal.papers.layout.details import Details, InvalidDetailError
+from services.portal.features.importing.registry_imports import UNITS
+from services.portal.features.importing.year_imports import SCORES, SCORING, TARGETS
+from services.portal.papers.details import Details, InvalidDetailError
 from tests.portal.support import imports
 from thidua.client.pattern_messages import _MESSAGES
 from thidua.contracts import CONTRACTS

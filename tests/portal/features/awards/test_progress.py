@@ -12,7 +12,7 @@ from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.read_models.authority_work import count_pending_authority_tasks
 from services.reporting.read_models.year.cycles import all_cycles
 from tests.notifications.service import Service
-from tests.portal.papers.pages.changed_year import (
+from tests.portal.features.papers.changed_year import (
     CYCLE,
     PAPERS,
     YEAR,

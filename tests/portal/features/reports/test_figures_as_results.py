@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.portal.papers.pages.changed_year import (
+from tests.portal.features.papers.changed_year import (
     CYCLE,
     PAPERS,
     event,

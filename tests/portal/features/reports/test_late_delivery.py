@@ -8,8 +8,8 @@ import pytest
 from lxml import html
 
 from services.portal.core.workspace.draft import Change, format_draft
+from tests.portal.features.papers.changed_year import CYCLE, YEAR, line_of, text
 from tests.portal.following.clerk import words
-from tests.portal.papers.pages.changed_year import CYCLE, YEAR, line_of, text
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.played import with_lines
 from thidua.client.door_client import Publisher

@@ -5,8 +5,7 @@ import re
 import pytest
 
 from services.portal.core.workspace.draft import Change, format_draft
-from tests.portal.features.workspace.office import text_of
-from tests.portal.papers.pages.changed_year import (
+from tests.portal.features.papers.changed_year import (
     CYCLE,
     PAPERS,
     event,
@@ -14,6 +13,7 @@ from tests.portal.papers.pages.changed_year import (
     site_before,
     text,
 )
+from tests.portal.features.workspace.office import text_of
 
 REPORT = line_of("report-submitted", unit="LCA", kind="yearly")
 CLOSING = line_of("scoring-closed")

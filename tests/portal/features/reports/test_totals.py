@@ -2,7 +2,7 @@
 
 import re
 
-from tests.portal.papers.pages.changed_year import CYCLE, PAPERS, event, line_of, site_before
+from tests.portal.features.papers.changed_year import CYCLE, PAPERS, event, line_of, site_before
 from tests.portal.staff_honours.example import words_of
 
 SUM = "là tổng của các đơn vị"

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.papers.pages.changed_year import CYCLE, event, line_of, site_before
+from tests.portal.features.papers.changed_year import CYCLE, event, line_of, site_before
 from tests.portal.support.word_files import read_word
 
 REPORT = line_of("report-submitted", unit="LCA", kind="yearly").data

@@ -6,8 +6,9 @@ import pytest
 from docx import Document
 from openpyxl import load_workbook
 
-from services.portal.importing.pages.class_bands import read_classes
-from services.portal.papers.layout.blocks import Table
+from services.portal.features.importing.class_bands import read_classes
+from services.portal.papers.blocks import Table
+from tests.portal.features.papers.filled_papers import papers_of
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
@@ -16,7 +17,6 @@ from tests.portal.features.workspace.office import (
     day,
     new_cluster,
 )
-from tests.portal.papers.pages.filled_papers import papers_of
 from tests.portal.support.imports import account_of, questions, read_criteria, read_scores
 from tests.portal.support.table_files import rows_of, xlsx
 

@@ -12,7 +12,7 @@ lazy from fastapi import FastAPI
 
 from services.archive.store import SealedLog
 from services.portal.features.voting.documents import record_number
-from services.portal.papers.layout.packing import MEDIA
+from services.portal.papers.packing import MEDIA
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, seal, site_on

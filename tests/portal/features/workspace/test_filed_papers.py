@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.portal.papers.layout.statements import Statements
+from services.portal.papers.statements import Statements
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
 from tests.portal.features.workspace.office import CYCLE, day, new_cluster, scores, text_of

@@ -10,10 +10,10 @@ from services.portal.core.desk.request_context import DeskRequest
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.workspace.draft import Change, parse_draft
 from services.portal.core.workspace.editor import EVERY_PAGE
+from services.portal.features.papers.catalogue import available_documents, build_document
 from services.portal.features.workspace.review import events_to_sign
 from services.portal.features.workspace.routes import load_year_editor, plan_draft
-from services.portal.papers.layout.ballot_archives import BallotArchiveCache
-from services.portal.papers.pages.catalogue import available_documents, build_document
+from services.portal.papers.ballot_archives import BallotArchiveCache
 from services.reporting.read_models.officers.officers import officer_steps
 from tests.portal.features.workspace.correcting import finished_year as finished
 from tests.portal.features.workspace.correcting.finished_year import CHAIR, RECORDER, UNITS

@@ -6,7 +6,7 @@ from collections import Counter
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards.proposal_documents import build_award_proposal_letter
 from services.portal.features.conference.minutes import conference_minutes
-from services.portal.papers.layout.document_data import DocumentData
+from services.portal.papers.document_data import DocumentData
 from tests.portal.features.workspace.office import CYCLE
 from thidua_server.rules.body_names import SHORT_BLANK
 

@@ -1,1 +1,0 @@
-"""Readers of the tables that offices already have in Excel, CSV and Word files."""

@@ -1,1 +1,0 @@
-"""The blocks of official documents, the data that their builders share, and their Word and Excel writers."""
