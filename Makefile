@@ -203,7 +203,7 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.docs.service_readmes
 	@$(BIN)/python -m tests.door.event_examples
 	@$(BIN)/python -m tests.docs.reference.pages
-	@$(BIN)/python -m services.common.asyncapi
+	@$(BIN)/python -m tests.shared.asyncapi_document
 	@$(BIN)/python -m tests.door.openapi_document
 	@$(BIN)/python -m tests.audit.known_entries
 	@node shared/verifiers/build.mjs

@@ -46,7 +46,6 @@ ALWAYS_BOTH_LANGUAGES = (
     "services/portal/",
     "services/door/",
     "services/common/access/openapi.py",
-    "services/common/asyncapi.py",
     "services/reporting/log_process.py",
     # Files, alerts and statements, whose reader has chosen no language.
     "services/tools/auditing/exporting.py",

@@ -7,8 +7,8 @@ from faststream.redis import RedisBroker, TestRedisBroker
 from jsonschema import Draft202012Validator
 
 import thidua
-from services.common.asyncapi import DOCUMENT_PATH
 from services.common.event_examples import example_events
+from tests.shared.asyncapi_document import DOCUMENT_PATH
 from thidua.client.feed import FeedEvent, GapFiller
 from thidua.contracts import CONTRACTS, upcast
 from thidua.testing import feed_event

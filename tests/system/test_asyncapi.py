@@ -7,10 +7,10 @@ from typing import Any
 
 from jsonschema import Draft202012Validator
 
-from services.common.asyncapi import DOCUMENT_PATH, KEY, asyncapi_json_text
 from services.door.event_types import describe_event_type
 from tests.archive.growing_log import growing_log
 from tests.reporting.year import year_2020
+from tests.shared.asyncapi_document import DOCUMENT_PATH, KEY, asyncapi_json_text
 from thidua.client.feed import FeedEvent
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import read_envelope

@@ -6,7 +6,7 @@ from typing import Any
 
 from pydantic.json_schema import models_json_schema
 
-from services.common.asyncapi import ReleasedSchemaNames
+from tests.shared.asyncapi_document import ReleasedSchemaNames
 from thidua.contracts import CONTRACTS
 
 GOLDEN = Path(__file__).parent / "golden"

@@ -8,7 +8,6 @@ golden`` saves the document.
 import json
 from collections.abc import Iterable
 from datetime import date, datetime
-from pathlib import Path
 from typing import Any, Final
 from urllib.parse import unquote
 
@@ -30,6 +29,7 @@ from services.door.settings import DoorSettings
 from services.pledges.app import create_app as pledges_app
 from services.reporting.engine.withholding import TextMask
 from services.units.app import create_app as units_app
+from tests.support.paths import ROOT
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import Envelope
@@ -41,7 +41,7 @@ from thidua_server.service.stream_reader import FOLLOW
 
 Json = dict[str, Any]
 
-DOCUMENT_PATH: Final = Path(__file__).with_suffix(".json")
+DOCUMENT_PATH: Final = ROOT / "services/common/asyncapi.json"
 _DATA_PREFIX: Final = "data."
 NAMES: Final = Names()
 ORIGIN: Final = "sandbox/border-2020"
@@ -420,13 +420,13 @@ class _ExampleMemberships:
 
     UNITS: Final = ("CBG", "DBN", "HGI", "LCA", "LCH", "LSN", "SLA")
 
-    def members(self, authority: str, cluster: str | None, day: date) -> Iterable[str]:  # noqa: ARG002 - a protocol
+    def members(self, authority: str, cluster: str | None, day: date) -> Iterable[str]:
         return self.UNITS
 
-    def audience(self, cycle: str, event: str, day: date) -> Iterable[str]:  # noqa: ARG002 - a protocol
+    def audience(self, cycle: str, event: str, day: date) -> Iterable[str]:
         return self.UNITS
 
-    def key_owner(self, kid: str) -> str | None:  # noqa: ARG002 - a protocol
+    def key_owner(self, kid: str) -> str | None:
         return None
 
 
