@@ -2,7 +2,7 @@
 The reporting service: it projects the log into the SQL read models, and alone writes them.
 
 It gets every entry, among them *report submitted*, *vote cast*, *chair elected* and *pledge signed*. The
-handlers of each event type are in ``projections/``.
+handlers of each event type are in ``read_models/``.
 """
 
 import asyncio

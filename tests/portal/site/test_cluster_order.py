@@ -13,7 +13,7 @@ PORTAL = Path(__file__).parents[3] / "services/portal"
 UNORDERED = re.compile(r"for [\w, ]+ in [\w.]*registry(\([\w.]+\))?\.clusters\b")
 NOT_LISTED = {
     # These build a lookup of codes, and a list across authorities.
-    "importing/pages/units.py",
+    "features/importing/units.py",
     "features/registry/registry_tables.py",
 }
 
