@@ -283,6 +283,7 @@ def test_secrets_come_from_files_alone() -> None:
                 "THIDUA_VAULT_URL",
                 "THIDUA_DOOR_URL",
                 "THIDUA_PUBLIC_URL",
+                "THIDUA_VERIFIER_URL",
             ):
                 assert str(value).startswith("/run/secrets/"), f"{name}: {variable}"
 

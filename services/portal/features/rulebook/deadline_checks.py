@@ -24,7 +24,8 @@ def check_missing_deadlines(rehearsed: Rehearsed) -> Iterator[Question]:
     cycles = {event.subject for event, _ in rehearsed.new(CycleOpened)}
     for event, data in rehearsed.new(RegulationIssuedV4):
         registry = request.ledger.registry(event.subject)
-        subjects = (f"{event.subject}/{code}/{data.year}" for code in registry.clusters)
+        clusters = request.ledger.clusters(event.subject)
+        subjects = (f"{event.subject}/{code}/{data.year}" for code in clusters)
         cycles.update(one for one in subjects if regulation_in_force(registry, Frame(one)) is None)
     if any(_lacks_deadlines(after, cycle, local_day(request.now)) for cycle in cycles):
         t = request.formatter.t

@@ -99,7 +99,8 @@ class _RegulationCells:
         is_changed = any(self.deadlines[name].is_changed for name in _RANKED_BY)
         if shared is None or shared.group is not None or not is_changed:
             return {}
-        subjects = (f"{frame.authority}/{code}/{frame.year}" for code in year.registry.clusters)
+        clusters = year.request.ledger.clusters(frame.authority)
+        subjects = (f"{frame.authority}/{code}/{frame.year}" for code in clusters)
         ranked = [
             subject
             for subject in subjects
