@@ -29,6 +29,12 @@ def year(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
+def older_year(tmp_path_factory):
+    """A year under the last judge version in which a report that is sent again gets its new date."""
+    return HonestYear(tmp_path_factory.mktemp("older"), judge_version=12)
+
+
+@pytest.fixture(scope="module")
 def audit(tmp_path_factory):
     with auditing_repairs(tmp_path_factory.mktemp("archive")) as audit:
         yield audit
@@ -93,11 +99,11 @@ def test_an_uncounted_opinion_is_explained_only_if_the_backup_had_the_closing(
     ],
     ids=["decides", "same day", "an earlier step decides", "no ranking yet"],
 )
-def test_a_reports_new_date_must_not_decide_a_tie(year, audit, first_step, resent, end, kind):
+def test_a_reports_new_date_must_not_decide_a_tie(older_year, audit, first_step, resent, end, kind):
     def reorder(event):
         event["data"].get("ties", []).sort(key=lambda step: step["by"] != first_step)
 
-    operator = before(year, "01-03 00:00")
+    operator = before(older_year, "01-03 00:00")
     play(operator, "01-03 00:00", "10-26 20:00", reorder)
     lost = report(operator, "10-26 20:00")
     restore_to_before(operator, lost, "10-26 21:00")
@@ -114,8 +120,8 @@ def test_a_reports_new_date_must_not_decide_a_tie(year, audit, first_step, resen
     ("first", "last", "kind"),
     [("2020-11-01", "2020-11-15", NO_DIFFERENCE), ("2020-11-15", "2020-11-01", DIFFERS)],
 )
-def test_lateness_follows_the_deadline_that_the_ranking_used(year, audit, first, last, kind):
-    operator = before(year, "10-26 20:00")
+def test_lateness_follows_the_deadline_that_the_ranking_used(older_year, audit, first, last, kind):
+    operator = before(older_year, "10-26 20:00")
     lost = report(operator, "10-26 20:00")
     restore_to_before(operator, lost, "10-26 21:00")
     play(operator, "10-26 21:00", "11-13 06:00")
@@ -131,8 +137,8 @@ def test_lateness_follows_the_deadline_that_the_ranking_used(year, audit, first,
 @pytest.mark.parametrize(
     "flaw", [None, "data", "correction", "before the restore", "no original", "added key", "late"]
 )
-def test_an_event_entered_again_must_match_its_kept_original(year, audit, flaw):
-    operator = before(year, "10-26 20:00")
+def test_an_event_entered_again_must_match_its_kept_original(older_year, audit, flaw):
+    operator = before(older_year, "10-26 20:00")
     lost = report(operator, "10-26 20:00")
     lose_since(operator, lost)
     if flaw == "before the restore":

@@ -117,6 +117,13 @@ def test_an_event_from_before_a_restore_does_not_replace_its_keys_newer_one(sign
     assert bool(deliver(story, REPORT, f"2020-10-21 {signed}")) == is_refused
 
 
+def test_a_value_from_before_the_logs_clock_was_corrected_can_be_replaced():
+    story = units.registered()
+    assert deliver(story, REPORT, "2020-12-30 09:00", at="2020-12-30 09:00") is None
+
+    assert deliver(story, REPORT, CLERK, at=CLERK) is None
+
+
 SALARY = u.BaseSalarySet(amount=1_600_000, valid_from=date(2020, 7, 1), basis="NĐ 1")
 RAISED = SALARY.model_copy(update={"amount": 1_700_000})
 REGULATION = upcast(year.regulation()).model_copy(update={"basis": "HD 2"})

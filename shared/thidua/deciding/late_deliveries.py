@@ -69,6 +69,9 @@ def check_not_overtaken(event: Event, in_force: Signing | None, view: View[Any])
         return None
     if event.time >= in_force.at:
         return None
+    if view.version >= OWN_OLDER_EVENT_REFUSED_SINCE and in_force.at > event.rx:
+        # The log's clock has been corrected since, so that time says nothing.
+        return None
     if event.kid == in_force.kid and _is_clock_set_back(event, in_force, view):
         return None
     times = {"given": event.time, "expected": in_force.at}

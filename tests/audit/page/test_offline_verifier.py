@@ -130,7 +130,7 @@ def test_only_the_new_fingerprint_rejects_a_copy_of_the_old_keys(inspect, page, 
     packed = served_zip(real.public, tmp_path / "kho-luu.zip")
     warning = page.locator(".caveats tr", has_text="mã nhận dạng mới hơn")
     assert (inspect(second, packed), warning.count()) == ("warnings", 0)
-    assert (inspect(first, packed), warning.count()) == ("warnings", 1)
+    assert (inspect(first, packed), warning.count()) == ("inconclusive", 1)
     assert inspect(second, copy.public) == "fails"
     shutil.copy(real.public / "log-keys", copy.public)
     assert inspect(second, copy.public) == "fails"
