@@ -316,3 +316,18 @@ def test_a_hand_that_the_secretary_recorded_refuses_no_vote():
 
     assert deliver(story, NO, BEFORE_VOTE, at=AFTER_VOTE) is None
     assert story.state.ballots["co-bo"].votes["LCA"] == {"LSN": "no"}
+
+
+@pytest.mark.parametrize(
+    ("restored", "is_refused"), [("11-20 09:00", True), ("11-21 10:15", False)]
+)
+def test_a_lost_vote_does_not_count_in_a_ballot_that_was_opened_after_the_restore(
+    restored, is_refused
+):
+    story = roll_call()
+    restore = u.LogRestored(position=3, reason="Khôi phục từ bản sao lưu")
+    story._record_event(story.event(f"2020-{restored}", year.MINISTRY, restore))
+
+    refusal = deliver(story, YES, "2020-11-19 09:00", at=AFTER_VOTE)
+
+    assert (refusal and refusal.code) == (Code.NEWER_IN_FORCE if is_refused else None)

@@ -612,6 +612,10 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "An old event that is sent again cannot replace a newer one of the same key. A clock may still step back by five minutes.",
         ),
         Bilingual(
+            "Phiếu ký trước một lần khôi phục sổ không được tính vào cuộc biểu quyết mở mới sau lần đó, dù trùng tên.",
+            "A vote that was signed before a restore does not count in a ballot that was newly opened after it, even under the same name.",
+        ),
+        Bilingual(
             "Bản đính chính, bản thay thế hoặc yêu cầu rút có thể nêu rõ mục cần thay, và bị từ chối nếu mục đó không còn hiệu lực. Nhờ đó hai người cùng sửa không làm mất phần sửa của nhau.",
             "A correction, replacement or withdrawal can name the entry that it replaces, and is refused if that is no longer in force. Two editors so cannot undo each other.",
         ),

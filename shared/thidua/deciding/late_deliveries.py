@@ -5,11 +5,12 @@ An event that waited, as in an outbox, does not replace a value that was signed 
 entry it ``replaces`` replaces no other.
 """
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, Final
 
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import Scope
+from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import REMEDIES, Remedy
@@ -74,8 +75,31 @@ def check_not_overtaken(event: Event, in_force: Signing | None, view: View[Any])
         return None
     if event.kid == in_force.kid and _is_clock_set_back(event, in_force, view):
         return None
-    times = {"given": event.time, "expected": in_force.at}
+    return _overtaken(event, in_force.at)
+
+
+def check_same_ballot(event: Event, ballot: str, view: View[Any]) -> Refused | None:
+    """Refuse a vote from before a restore in a *ballot* from after it, which may have a lost one's name and another question."""
+    if view.version < OWN_OLDER_EVENT_REFUSED_SINCE or not event.kid:
+        return None
+    steps = view.cycle(event.subject).frame.recording.steps
+    opening = steps.get((b.BallotOpened.word(), (("ballot", ballot),)))
+    if opening is None or opening.signing is None:
+        return None
+    opened = opening.signing.at
+    if any(event.time < restored <= opened for restored in _restore_times(event, view)):
+        return _overtaken(event, opened)
+    return None
+
+
+def _overtaken(event: Event, in_force: datetime) -> Refused:
+    times = {"given": event.time, "expected": in_force}
     return Refused(Code.NEWER_IN_FORCE, {name: format_ms(to_ms(at)) for name, at in times.items()})
+
+
+def _restore_times(event: Event, view: View[Any]) -> list[datetime]:
+    root = view.registry(view.registry(event.subject).genesis or event.subject)
+    return [time for _, time in root.restores]
 
 
 def _is_clock_set_back(event: Event, in_force: Signing, view: View[Any]) -> bool:
@@ -86,8 +110,7 @@ def _is_clock_set_back(event: Event, in_force: Signing, view: View[Any]) -> bool
     """
     if view.version < OWN_OLDER_EVENT_REFUSED_SINCE:
         return True
-    root = view.registry(view.registry(event.subject).genesis or event.subject)
-    may_be_resent = any(event.time < restored for _, restored in root.restores)
+    may_be_resent = any(event.time < restored for restored in _restore_times(event, view))
     return not may_be_resent and in_force.at - event.time <= _CLOCK_STEP
 
 

@@ -27,7 +27,7 @@ from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
-from thidua.deciding.late_deliveries import check_not_overtaken
+from thidua.deciding.late_deliveries import check_not_overtaken, check_same_ballot
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.rule_versions import ATTENDANCE_HISTORY_SINCE
 from thidua.deciding.steps import Signing
@@ -53,7 +53,9 @@ def decide_vote_cast_or_corrected(
         return judgement
     ballot, event = context.cycle.ballots[data.ballot], context.event
     return (
-        check_not_overtaken(event, ballot.signings.get(event.unit or ""), context.view) or judgement
+        check_same_ballot(event, data.ballot, context.view)
+        or check_not_overtaken(event, ballot.signings.get(event.unit or ""), context.view)
+        or judgement
     )
 
 
