@@ -192,6 +192,8 @@ def test_the_printed_report_has_each_line_whole_and_the_sentences_that_matter(re
         "Mức thưởng được nhân đôi.",
         "Chi thêm 5.000.000.",
         "Chi thêm 500đ.",
+        "Đơn vị hạng 4 được nêu tên.",
+        "Trao giải nhất.",
         "Chi thêm năm triệu.",
     ],
 )

@@ -18,7 +18,8 @@ _TERMS: Final = (
     "xếp thứ", "đứng thứ", "đứng đầu", "dẫn đầu", "hạng nhất",
 )  # fmt: skip
 _EXACT_TERMS: Final = re.compile(
-    r"\b(?:bầu|cờ|tặng|thưởng|tiền|ngàn|t[ỷỉ](?! lệ))\b|₫|\$", re.IGNORECASE
+    r"\b(?:bầu|cờ|hạng(?! mục)|giải (?:nhất|nhì|ba)|tặng|thưởng|tiền|ngàn|t[ỷỉ](?! lệ))\b|₫|\$",
+    re.IGNORECASE,
 )
 """Without their accents, these would be everyday words."""
 _AMOUNT: Final = re.compile(r"\d[., ]\d{3}\b|\d{5}|\d ?(?:d|dong|vnd|usd|tr|trieu|k)\b")

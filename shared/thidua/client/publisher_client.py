@@ -24,7 +24,7 @@ from thidua.client.door_client import (
     Reply,
     refusal_error,
 )
-from thidua.client.holds import Hold, busy_hold, hold_of, is_signer_fault
+from thidua.client.holds import Hold, busy_hold, hold_of, is_signer_fault, problem_reason
 from thidua.client.lost_events import select_lost
 from thidua.client.neutral_names import citations_in
 from thidua.client.outbox import Item, Outbox, State, Version
@@ -390,7 +390,7 @@ class PublisherClient:
             settled,
             tuple(self.outbox.unsent),
             {service: hold.summary for service, hold in self.held_back.items()},
-            {service: message_of(error) for service, error in errors.items()},
+            {service: _with_explanation(error) for service, error in errors.items()},
             {item.n: hashes for item in resent if (hashes := self._find_missing_files(item))},
             tuple(self.outbox.lost),
             self._find_signer_fault(errors.values()),
@@ -823,3 +823,11 @@ class PublisherClient:
     def _is_part_of_own_chain(self, found: ChainHead, kid: str, service: str) -> bool:
         """Return whether this outbox has continued from *found*, which an earlier outbox of the key may have signed."""
         return found.seq == 0 or self.outbox.has_continued(kid, service, found)
+
+
+def _with_explanation(error: ThiduaError) -> str:
+    """Return an error's message, followed by what the server said about a temporary refusal."""
+    refusal = error.problem if isinstance(error, DoorBusyError) else None
+    if refusal is None or not refusal.get("retryable"):
+        return message_of(error)
+    return concat(message_of(error), ": ", problem_reason(refusal))

@@ -54,6 +54,10 @@ _OBSTACLES: Final = {
         "it would now be decided otherwise than its receipt states",
     ),
 }
+_BALLOT_LOST: Final = both(
+    "MỌI PHIẾU CỦA CUỘC NÀY CŨNG KHÔNG ĐƯA LẠI; nếu đã quá hạn thì phải biểu quyết lại từ đầu",
+    "ALL ITS VOTES STAY OUT TOO; once its deadline has passed, it must be held again",
+)
 _UNCONFIRMED: Final = both(
     "máy chủ đã nhận, nhưng không tệp nào có biên nhận kết quả",
     "the server had queued it, but no file has a receipt of its decision",
@@ -229,7 +233,9 @@ def _describe_left_out(ending: Ending, names: Mapping[str, str]) -> Iterator[str
             envelope = arrival.envelope
             what = describe_event(names, envelope.source, envelope.type, arrival.rx_ms)
             place = f" ({printable(envelope.subject)}, #{arrival.position or '?'}): "
-            yield concat(what, place, _OBSTACLES[obstacle])
+            line = concat(what, place, _OBSTACLES[obstacle])
+            is_ballot = envelope.type in wire_names(b.BallotOpened)
+            yield concat(line, ". ", _BALLOT_LOST) if is_ballot else line
     for arrival in ending.answers.find_unconfirmed():
         envelope = arrival.envelope
         what = describe_event(names, envelope.source, envelope.type, to_ms(envelope.time))

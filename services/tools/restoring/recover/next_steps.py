@@ -96,8 +96,8 @@ def describe_waiting(site: Installation, outcome: Outcome) -> Iterator[str]:
     ]
     if not site.is_started:
         show = both(
-            "Bật thông báo ở địa chỉ cũ (thêm --host, --port như trước), nếu chưa bật",
-            "Show the notice at the old address (add your usual --host and --port), unless it runs",
+            "Bật thông báo ở địa chỉ cũ (thêm --port nếu trước đây có dùng), nếu chưa bật",
+            "Show the notice at the old address (add --port if you used it), unless it runs",
         )
         steps.insert(0, concat(show, f": {site.start}"))
     for number, step in enumerate(steps, 1):
@@ -178,8 +178,8 @@ def _first_steps(site: Installation, outcome: Outcome, surroundings: Surrounding
     if outcome.silent:
         offices = list_keys(outcome.silent)
         yield both(
-            f"Báo ngay cho các Cụm trưởng: chưa có trả lời của {offices}. Thứ tự gửi lại: trước hết là các cơ quan này; sau đó Cụm trưởng gửi lại việc kết thúc, phê duyệt, mở biểu quyết; cuối cùng mới đến các phiếu.",
-            f"Tell the chairs now that these offices have not answered: {offices}. They resend first; then each chair resends its closings, approvals and ballots; the votes come last.",
+            f"Báo ngay cho các Cụm trưởng: chưa có trả lời của {offices}. Thứ tự gửi lại: trước hết là các cơ quan này; sau đó Cụm trưởng gửi lại việc kết thúc, phê duyệt, mở biểu quyết; cuối cùng mới đến các phiếu. Cuộc biểu quyết đã quá hạn thì phải làm lại.",
+            f"Tell the chairs now that these offices have not answered: {offices}. They resend first; then each chair resends its closings, approvals and ballots; the votes come last. A ballot whose deadline has passed is held again.",
         )
     yield both(
         "Đề nghị mọi cơ quan mở Bàn làm việc và chạy thidua outbox flush. Ở đó nêu những việc còn mất, để từng cơ quan gửi lại hoặc bỏ.",

@@ -139,7 +139,7 @@ async ([origin, root, subject]) => {
 """
 
 
-def test_the_desk_resends_a_lost_report_only_once_its_year_is_back(tmp_path, page, errors):
+def test_the_desk_resends_a_lost_report_only_when_asked(tmp_path, page, errors):
     with Served(tmp_path) as served, Served(tmp_path, "restored") as restored:
         served.start(*IDENTITY, "--access", "members")
         _, unit = open_year(served)
@@ -176,8 +176,10 @@ def test_the_desk_resends_a_lost_report_only_once_its_year_is_back(tmp_path, pag
 
         record(served.url, root_publisher(restored), "cycle-opened.v1", {}, cycle)
         page.reload()
+        expect(page.locator("#pending")).to_contain_text("chưa gửi lại")
+        page.get_by_role("button", name="Gửi lại ngay").click()
         expect(page.locator("#pending .result")).to_contain_text("đã ghi nhận")
         page.goto("about:blank")
-    # Chromium logs the sign-in page, the unknown receipt and the trial's refusal.
+    # Chromium logs the sign-in page and the unknown receipt.
     assert all("status of 4" in error for error in errors), errors
     errors.clear()

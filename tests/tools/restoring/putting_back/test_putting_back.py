@@ -79,6 +79,7 @@ def test_scoring_stays_open_while_one_office_of_the_cluster_is_silent(year):
     assert events_in(ending.log.added, "ranking-consolidated") == []
     assert "NOT ANSWERED" in plan_of(ending)
     assert "SLA/1" in plan_of(ending)
+    assert "it must be held again" in plan_of(ending)
 
 
 def test_a_closing_stays_out_although_nothing_that_it_needs_is_missing(year):

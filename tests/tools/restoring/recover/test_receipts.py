@@ -101,9 +101,11 @@ def test_only_a_notice_is_served_until_the_entries_are_back_with_their_first_tim
     assert f"recover {new.keys} --receipts FOLDER" in new.waiting
     new.launch("--access", "public")
     wait_until(lambda: "--receipts FOLDER" in new.output(), new.output)
-    for path in ("/", "/v1/status", "/v1/entries/1"):
+    for path, words in (("/", "save-receipts"), ("/v1/entries/1", "thidua outbox receipts")):
         notice = httpx.get(new.url + path)
-        assert (notice.status_code, "save-receipts" in notice.text) == (503, True)
+        assert (notice.status_code, words in notice.text) == (503, True)
+    with office(new.folder / "outbox", lost.clerk, new.url) as sender:
+        assert "thidua outbox receipts" in " ".join(sender.flush().uncompared.values())
     assert not any((new.data / "run").glob("*.pid"))
     status = new.admin("status")
     assert (status.returncode, "--receipts FOLDER" in status.stdout) == (1, True)
