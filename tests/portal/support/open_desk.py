@@ -16,6 +16,7 @@ lazy from playwright.sync_api import Page
 from services.archive.store import Archive, SealedLog
 from services.common.access.guard import AccessConfiguration
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
+from services.door.log_reader import FOLLOWERS
 from services.door.responses import logged_event_response
 from services.portal.core.ledger.dry_run import run_event
 from services.portal.core.ledger.ledger import Ledger, LiveLedger
@@ -164,7 +165,9 @@ class OpenDesk(Served):
             await respond(send, HTTPStatus.OK, "application/json", b'{"drafts": []}')
             return
         if path == "/v1/status":
-            status_document = {"origin": self.founding.origin, "position": len(self.door.raw)}
+            position = len(self.door.raw)
+            status_document = {"origin": self.founding.origin, "position": position, "gate": "open"}
+            status_document |= {"inboxes": {}, "followed": dict.fromkeys(FOLLOWERS, position)}
             await respond(
                 send, HTTPStatus.OK, "application/json", json.dumps(status_document).encode()
             )

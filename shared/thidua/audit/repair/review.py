@@ -164,10 +164,13 @@ class RepairReview:
     def _replay_with_guesses(self) -> Replayed:
         """Replay the history. If the receipts leave gaps, the events that were signed during the loss may fill them."""
         outcome = self._replay([])
+        # A resent event is signed anew with its first time, but its receipt already gives its first arrival.
+        resent = set(self._match_returned().values())
         guessed = [
             one
             for one in self._other_entries()
-            if self._restore_that_lost(one, one.signed_ms or one.rx_ms)
+            if one not in resent
+            and self._restore_that_lost(one, one.signed_ms or one.rx_ms)
             and not self._restore_that_lost(one, one.rx_ms)
         ]
         if outcome.follows_gap and guessed:

@@ -197,12 +197,13 @@ def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk, err
     review_rows()
     expect(page.locator("#unchanged")).to_be_visible()
 
-    # A restored log does not know the last receipt, so the desk sends that event again.
+    # A restored log does not know the last receipt, so the desk names that event as lost.
     heading = page.locator("h1").inner_text()
     unknown = {"code": "RECEIPT_UNKNOWN", "retryable": False}
     page.route("**/v1/receipts/*", lambda route: route.fulfill(status=404, json=unknown), times=1)
     page.goto(clerk.desk.url(DESK))
-    expect(page.locator("#pending .result")).to_contain_text(heading)
+    expect(page.locator("#pending")).to_contain_text(heading)
+    expect(page.locator("#pending")).to_contain_text("chưa gửi lại")
     assert "404" in errors.pop()
 
 

@@ -8,7 +8,7 @@ from tests.portal.support.open_desk import OpenDesk
 from tests.support.waiting import wait_until
 from thidua.contracts.units import ReportSubmitted
 
-# This site has no door, so the diagram's requests for its status fail unless a test answers them.
+# The diagram's requests for its status fail unless a test answers them.
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 LIVE = "**/truc-tiep/**"
 HIDE = """(hidden) => {
@@ -18,7 +18,8 @@ HIDE = """(hidden) => {
 
 
 @pytest.fixture
-def desk(tmp_path):
+def desk(tmp_path, page):
+    page.route("**/v1/status", lambda route: route.fulfill(status=404))
     with OpenDesk(tmp_path, until=lambda line: ReportSubmitted.word() in line.type) as desk:
         yield desk
 
