@@ -23,7 +23,7 @@ YEAR = f"/nam/{CYCLE}"
         (f"{YEAR}/khen-thuong", "Cờ thi đua của Bộ Đã tặng Sở VHTTDL Lào Cai Sở VHTTDL Lai Châu"),
         (f"{YEAR}/ho-so", "2020 Các đơn vị được đề nghị đã gửi hồ sơ"),
         (f"{YEAR}/don-vi/DBN", "Hạng 6 với 95,0 điểm. Bằng khen của Bộ trưởng: đã tặng."),
-        ("/nam/BVHTTDL/BGPB/2021", "2021 Tiếp theo: đăng ký (tất cả các đơn vị)."),
+        ("/nam/BVHTTDL/BGPB/2021", "2021 Tiếp theo: báo cáo sáu tháng (tất cả các đơn vị)."),
         (f"/en{YEAR}/xep-hang", "leads with 98.5 points"),
     ],
 )

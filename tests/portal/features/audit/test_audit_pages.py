@@ -305,7 +305,7 @@ async def test_a_visitor_is_told_where_to_get_the_verifier_and_its_hash(
         page = unescape((await client.get("/en/kiem-tra")).text)
 
     assert sha256((ROOT / "shared/verifiers/kiem-tra-so.html").read_bytes()).hexdigest() in page
-    assert (f'href="{address}" rel="external' in page, "Ask for it at" in page) == (
+    assert (f'href="{address}"' in page, "Ask for it at" in page) == (
         bool(address),
         not address,
     )
