@@ -338,7 +338,7 @@ def test_a_unit_list_is_read_in_every_layout(table, save):
     assert [unit.code for unit in reading.units] == [
         "XA-TAN-THANH",
         "XA-THANH-TAN",
-        "T-CONG-TY-DIEN",
+        "TC-TY-DIEN",
     ]
     assert [*reading.clusters] == ["CUM-1", "CUM-2"]
     assert (reading.units[0].office == "chair") == ("Cụm trưởng" in table)

@@ -184,6 +184,8 @@ async def office(tmp_path):
 async def test_a_count_is_corrected_only_under_a_statement_and_for_the_same_winner(office, yes):
     (stated, vote, _), _ = await office.plan({"phieu/chair/0/co/DD": "3"} | MISTYPED)
     vote["data"]["marks"]["DD"] = {"yes": yes, "no": 4 - yes, "none": 0}
+    # The first attempt may replace the entry that the plan names.
+    del vote["replaces"]
 
     assert is_recorded(office, [vote | {"id": None}]) == (yes == 4)
     assert is_recorded(office, [stated, vote]) == (yes >= 3)
