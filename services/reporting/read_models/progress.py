@@ -493,11 +493,12 @@ def _as_owed(records: CycleRecords, row: BoardRow, unused: Collection[str]) -> B
     def as_owed(cell: Cell) -> Cell:
         if cell.state not in OUTSTANDING or cell.step == "dossier":
             return cell
-        if cell.step in unused or (records.is_settled and not _was_asked(records, row.unit, cell)):
+        is_unasked = records.is_settled and not _was_asked(records, row.unit, cell)
+        if cell.step in unused or is_unasked or _awaits_regulation(records, cell.step):
             return replace(cell, state="not-needed", due=False)
         if not records.awaits(cell.step):
             return replace(cell, state="missed", due=False)
-        return replace(cell, due=False) if _awaits_regulation(records, cell.step) else cell
+        return cell
 
     return replace(row, cells=[*map(as_owed, row.cells)], periods=[*map(as_owed, row.periods)])
 
