@@ -8,7 +8,7 @@ golden`` saves the document.
 import json
 from collections.abc import Iterable
 from datetime import date, datetime
-from typing import Any, Final
+from typing import Any, Final, override
 from urllib.parse import unquote
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -176,6 +176,7 @@ _MANUAL_OPERATIONS: Final = (
 class ReleasedSchemaNames(GenerateJsonSchema):
     """A generator that keeps the published names of the two schemas called ``Finding``, which contain a module's name."""
 
+    @override
     def normalize_name(self, name: str) -> str:
         released = name.replace("topics.scoring.", "units.").replace(
             "topics.nominations.", "ballots."

@@ -418,8 +418,9 @@ async def test_the_review_warns_of_deadlines_that_precede_the_school_year(tmp_pa
     await office.sign(SET_UP | {"han/registration": day("24/3")})
     school, warning = {"to-chuc/loai-nam": "school"}, "lại trước ngày đó"
 
-    for cycle, year in ((CYCLE, 2025), (NEXT, 2026)):
-        review = text_of((await office.post("", school, cycle)).text)
+    # A new kind of year does not take over the last year's deadlines, so that one is typed.
+    for cycle, year, typed in ((CYCLE, 2025, {}), (NEXT, 2026, {"han/registration": "24/3/2026"})):
+        review = text_of((await office.post("", school | typed, cycle)).text)
         assert re.search(rf"01/09/{year}, [^.]*{warning}: [^;.]*\(24/03/{year}\)\.", review)
         moved = school | {"han/registration": f"24/9/{year}"}
         assert warning not in (await office.post("", moved, cycle)).raise_for_status().text
