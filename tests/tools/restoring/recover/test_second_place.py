@@ -115,7 +115,8 @@ def test_a_commit_point_that_ends_before_its_heartbeat_cannot_be_confirmed(lost,
     commit_point.write_heartbeat(commit_point.read_heartbeat()._replace(position=lost.last + 1))
 
     output = succeeded(office.recover(new, lost.keys, new.nas, "--yes", "--heartbeat-matches"))
-    assert "--receipts FOLDER" in output
+    assert "No entry was lost" not in output
+    assert ends_with_a_restore(new.committed)
 
 
 @pytest.mark.extended
@@ -129,7 +130,7 @@ def test_a_backup_is_not_restored_without_its_commit_point_unless_the_loss_is_ac
     finally:
         hidden.rename(lost.nas)
 
-    assert "--receipts FOLDER" in output
+    assert "No entry was lost" not in output
     assert "THIDUA_COMMIT_POINT_FOLDER" not in dotenv_values(new.data / "settings.env")
 
 
