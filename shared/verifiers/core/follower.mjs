@@ -112,15 +112,21 @@ export class LogFollower {
     const entries = await this.#download(known, head.size);
     const tree = await this.#tree.extendedBy(entries);
     if ((await tree.rootAt(head.size)) !== seen.root) throw new CheckFailure("V02", "another root than the signed one");
-    for (const [offset, raw] of entries.entries()) {
-      if (offset % WIDTH === WIDTH - 1) await this.onProgress(entries.length + offset, 2 * entries.length);
-      const entry = await parseEntry(known + offset + 1, raw);
-      if (!entry.refused) checkKeyIssuer(entry, log.keys);
-      await log.verifyEntry(entry);
-      if (!entry.refused) this.#deliver(entry);
+    for (let offset = 0; offset < entries.length; offset += WIDTH) {
+      if (offset > 0) await this.onProgress(entries.length + offset, 2 * entries.length);
+      await this.#verifyBatch(known + offset + 1, entries.slice(offset, offset + WIDTH));
     }
     this.#tree = tree;
     this.seen = seen;
+  }
+
+  async #verifyBatch(first, batch) {
+    const parsed = await Promise.all(batch.map((raw, index) => parseEntry(first + index, raw)));
+    for (const entry of parsed.map((one) => this.log.withChecksStarted(one))) {
+      if (!entry.refused) checkKeyIssuer(entry, this.log.keys);
+      await this.log.verifyEntry(entry);
+      if (!entry.refused) this.#deliver(entry);
+    }
   }
 
   // Return the entries after the first `known`, up to `size`. This is the first half of the progress.

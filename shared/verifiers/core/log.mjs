@@ -55,7 +55,14 @@ export class Log {
     if (!entry.refused) this.apply(entry);
   }
 
-  async checkSignature({ position, rx, jws, event, kid }) {
+  // Start checking the signature of an entry that is still to come, because a browser checks many at once much faster.
+  // A key id never gets another key, and `verifyEntry` still checks that the key is valid there.
+  withChecksStarted(entry) {
+    const key = this.keys.get(entry.kid);
+    return entry.jws && key ? { ...entry, isSigned: isJwsSignedBy(entry.jws, key).catch(() => false) } : entry;
+  }
+
+  async checkSignature({ position, rx, jws, event, kid, isSigned }) {
     if (Object.keys(jws.header).sort().join() !== "alg,kid,typ" || jws.header.typ !== "thidua-event+jws") {
       throw new CheckFailure("V12", "another header than alg, kid, typ", position);
     }
@@ -67,7 +74,7 @@ export class Log {
     }
     const key = this.keys.get(kid);
     if (!maySign(key, event.type, rx) || key.owner !== event.source) throw new CheckFailure("V07", `${kid} is not an active signing key here`, position);
-    if (!(await isJwsSignedBy(jws, key))) throw new CheckFailure("V06", `the signature of ${kid} is invalid`, position);
+    if (!(await (isSigned ?? isJwsSignedBy(jws, key)))) throw new CheckFailure("V06", `the signature of ${kid} is invalid`, position);
   }
 
   apply({ position, rx, rxMs, event, kid }) {

@@ -5,13 +5,19 @@ import { CheckFailure } from "./errors.mjs";
 import { hashOf, publicKey } from "./jws.mjs";
 import { Log } from "./log.mjs";
 
+const hashId = ({ source, id }) => hashOf(fromText(`${source}\0${id}`));
+
 export class ResumableLog extends Log {
   // Publishers choose their ids freely, so only hashes of them are stored.
   idHashes = new Set();
 
+  withChecksStarted(entry) {
+    return { ...super.withChecksStarted(entry), hashing: hashId(entry.event) };
+  }
+
   async verifyEntry(entry) {
     const { position, refused, event } = entry;
-    const [idHash] = await Promise.all([hashOf(fromText(`${event.source}\0${event.id}`)), super.verifyEntry(entry)]);
+    const [idHash] = await Promise.all([entry.hashing ?? hashId(event), super.verifyEntry(entry)]);
     if (refused) return;
     if (this.idHashes.has(idHash)) throw new CheckFailure("V09", `id ${event.id} twice`, position);
     this.idHashes.add(idHash);

@@ -689,7 +689,14 @@ class Log {
     if (!entry.refused) this.apply(entry);
   }
 
-  async checkSignature({ position, rx, jws, event, kid }) {
+  // Start checking the signature of an entry that is still to come, because a browser checks many at once much faster.
+  // A key id never gets another key, and `verifyEntry` still checks that the key is valid there.
+  withChecksStarted(entry) {
+    const key = this.keys.get(entry.kid);
+    return entry.jws && key ? { ...entry, isSigned: isJwsSignedBy(entry.jws, key).catch(() => false) } : entry;
+  }
+
+  async checkSignature({ position, rx, jws, event, kid, isSigned }) {
     if (Object.keys(jws.header).sort().join() !== "alg,kid,typ" || jws.header.typ !== "thidua-event+jws") {
       throw new CheckFailure("V12", "another header than alg, kid, typ", position);
     }
@@ -701,7 +708,7 @@ class Log {
     }
     const key = this.keys.get(kid);
     if (!maySign(key, event.type, rx) || key.owner !== event.source) throw new CheckFailure("V07", `${kid} is not an active signing key here`, position);
-    if (!(await isJwsSignedBy(jws, key))) throw new CheckFailure("V06", `the signature of ${kid} is invalid`, position);
+    if (!(await (isSigned ?? isJwsSignedBy(jws, key)))) throw new CheckFailure("V06", `the signature of ${kid} is invalid`, position);
   }
 
   apply({ position, rx, rxMs, event, kid }) {
@@ -910,13 +917,19 @@ async function parseKeyFingerprint(text) {
 // The checks of each entry, with a state that a browser can store. That state has no text of the offices' events.
 
 
+const hashId = ({ source, id }) => hashOf(fromText(`${source}\0${id}`));
+
 class ResumableLog extends Log {
   // Publishers choose their ids freely, so only hashes of them are stored.
   idHashes = new Set();
 
+  withChecksStarted(entry) {
+    return { ...super.withChecksStarted(entry), hashing: hashId(entry.event) };
+  }
+
   async verifyEntry(entry) {
     const { position, refused, event } = entry;
-    const [idHash] = await Promise.all([hashOf(fromText(`${event.source}\0${event.id}`)), super.verifyEntry(entry)]);
+    const [idHash] = await Promise.all([entry.hashing ?? hashId(event), super.verifyEntry(entry)]);
     if (refused) return;
     if (this.idHashes.has(idHash)) throw new CheckFailure("V09", `id ${event.id} twice`, position);
     this.idHashes.add(idHash);
@@ -1046,15 +1059,21 @@ class LogFollower {
     const entries = await this.#download(known, head.size);
     const tree = await this.#tree.extendedBy(entries);
     if ((await tree.rootAt(head.size)) !== seen.root) throw new CheckFailure("V02", "another root than the signed one");
-    for (const [offset, raw] of entries.entries()) {
-      if (offset % WIDTH === WIDTH - 1) await this.onProgress(entries.length + offset, 2 * entries.length);
-      const entry = await parseEntry(known + offset + 1, raw);
-      if (!entry.refused) checkKeyIssuer(entry, log.keys);
-      await log.verifyEntry(entry);
-      if (!entry.refused) this.#deliver(entry);
+    for (let offset = 0; offset < entries.length; offset += WIDTH) {
+      if (offset > 0) await this.onProgress(entries.length + offset, 2 * entries.length);
+      await this.#verifyBatch(known + offset + 1, entries.slice(offset, offset + WIDTH));
     }
     this.#tree = tree;
     this.seen = seen;
+  }
+
+  async #verifyBatch(first, batch) {
+    const parsed = await Promise.all(batch.map((raw, index) => parseEntry(first + index, raw)));
+    for (const entry of parsed.map((one) => this.log.withChecksStarted(one))) {
+      if (!entry.refused) checkKeyIssuer(entry, this.log.keys);
+      await this.log.verifyEntry(entry);
+      if (!entry.refused) this.#deliver(entry);
+    }
   }
 
   // Return the entries after the first `known`, up to `size`. This is the first half of the progress.
