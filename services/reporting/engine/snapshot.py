@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from functools import lru_cache
+from itertools import batched
 from operator import itemgetter
 from typing import Any, Protocol, cast
 
@@ -29,6 +30,8 @@ from thidua.errors import RetryError
 lazy from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult
 lazy from services.reporting.engine.projected_entry import ProjectedEntry
 lazy from services.reporting.engine.rows import Row
+
+_KEYS_PER_SCAN = 100
 
 
 class NoReadModelsError(RetryError):
@@ -108,6 +111,20 @@ class ReadSnapshot:
         if cache_key not in self._cache:
             self._cache[cache_key] = self._mask_withheld_text(table, self._fetch(table, equals))
         return [*self._cache[cache_key]]
+
+    def scan(self, table: Table) -> Iterator[Row]:
+        """Yield what :meth:`rows` returns for a whole table, without holding it in memory."""
+        if not self.has_table(table):
+            return
+        # The database's order of texts depends on its locale.
+        first = table.primary_key.columns[0].name
+        keys = sorted({key for (key,) in self._execute(table, (first,), {})})
+        for batch in batched(keys, _KEYS_PER_SCAN, strict=False):
+            yield from self._mask_withheld_text(table, self._fetch(table, {first: set(batch)}))
+
+    def forget_rows(self) -> None:
+        """Free the cached rows, for a reader that visits every year."""
+        self._cache.clear()
 
     def preload(self, table: Table, column: str, values: Iterable[object]) -> list[Row]:
         """

@@ -203,6 +203,7 @@ def _by_year(
     for cycle in cycles:
         year = {"authority": cycle.authority, "cluster": cycle.cluster, "year": cycle.year}
         yield from ({**year, **row} for row in list_rows(read, cycle.cycle))
+        read.forget_rows()
 
 
 def _officer_rows(read: ReadSnapshot, cycle: str) -> Iterator[Row]:

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date, datetime
 from decimal import Decimal
+from pathlib import Path
 from typing import Any, Final
 
 lazy from sqlalchemy import Table
@@ -33,11 +34,13 @@ def table_csv(table: Table, rows: Iterable[Row]) -> bytes:
 
 
 def tables_to_workbook(
-    tables: Iterable[tuple[Table, Iterable[Row]]], created: datetime | None
+    tables: Iterable[tuple[Table, Iterable[Row]]],
+    created: datetime | None,
+    scratch: Path | None = None,
 ) -> bytes:
     """Return an Excel workbook with one sheet per table and typed cells for numbers, dates and timestamps."""
     return build_xlsx_workbook(
-        "Thi đua", (_to_sheet(table, rows) for table, rows in tables), created
+        "Thi đua", (_to_sheet(table, rows) for table, rows in tables), created, scratch=scratch
     )
 
 

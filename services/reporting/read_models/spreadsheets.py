@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from decimal import Decimal
+from pathlib import Path
 from typing import Any, Final, NamedTuple, TypeAlias
 
 lazy import xlsxwriter
@@ -62,11 +63,20 @@ def csv_cell(value: Cell) -> str:
 
 
 def build_xlsx_workbook(
-    title: str, sheets: Iterable[Sheet], created: datetime | None = None
+    title: str,
+    sheets: Iterable[Sheet],
+    created: datetime | None = None,
+    *,
+    scratch: Path | None = None,
 ) -> bytes:
-    """Return an XLSX workbook. The same sheets and *created* time (default: now) produce the same bytes."""
+    """
+    Return an XLSX workbook. The same sheets and *created* time (default: now) produce the same bytes.
+
+    With a *scratch* folder, the cells wait there instead of in memory. Such a sheet can have no title.
+    """
     out = io.BytesIO()
-    options = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
+    options: dict[str, object] = {"strings_to_formulas": False, "strings_to_urls": False}
+    options |= {"constant_memory": True, "tmpdir": str(scratch)} if scratch else {"in_memory": True}
     book = xlsxwriter.Workbook(out, {**options, "remove_timezone": True})
     created_property = {} if created is None else {"created": created.replace(tzinfo=None)}
     book.set_properties({"title": title, **created_property})

@@ -5,7 +5,7 @@ import json
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from datetime import date, datetime
+from datetime import date
 from decimal import Decimal
 from importlib import import_module
 from importlib.util import find_spec
@@ -34,7 +34,9 @@ from thidua.language import both, concat
 from thidua.log.entry import Entry, read_entry
 from thidua.signing import parse_jws
 from thidua.signing.base64url import encode_base64url
+from thidua.temporary import temporary_folder
 lazy from services.reporting.engine.rows import Row
+lazy from services.reporting.engine.snapshot import ReadSnapshot
 lazy from services.reporting.engine.withholding import TextMask
 lazy from thidua.audit.verified_archive import HeldFolder
 
@@ -114,11 +116,12 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
             exported.files[name] = _write_file(folder / name, parts)
 
         current = read_current_tables(read)
-        history = [(table, published_rows(read, table)) for _, table in all_tables()]
-        exported.empty = {table.name: _NO_ROWS for table, rows in history if not rows}
+        exported.empty = {
+            table.name: _NO_ROWS for table, rows in _history(read) if next(rows, None) is None
+        }
         if "jsonl" in formats:
             write(EVENTS, _event_lines(archive, position, read.mask))
-        for name, content in _table_files(current, history, formats, last_arrival_time(read)):
+        for name, content in _table_files(read, current, formats):
             write(name, [content])
         write(DICTIONARY, [data_dictionary(exported.empty, [table for table, _ in current])])
         write(README, [_readme_text(archive, exported).encode()])
@@ -156,22 +159,29 @@ def _write_file(path: Path, parts: Iterable[bytes]) -> str:
     return digest.hexdigest()
 
 
+def _history(read: ReadSnapshot) -> Iterator[tuple[Table, Iterator[Row]]]:
+    """Yield every table with its rows. They are read again for each format, because all would not fit into memory."""
+    return ((table, published_rows(read, table)) for _, table in all_tables())
+
+
 def _table_files(
-    current: _Tables, history: _Tables, formats: list[str], created: datetime | None
+    read: ReadSnapshot, current: _Tables, formats: list[str]
 ) -> Iterator[tuple[str, bytes]]:
     """Yield the name and content of each file of tables."""
     if "csv" in formats:
-        for folder, tables in ((CURRENT, current), ("csv", history)):
+        for folder, tables in ((CURRENT, current), ("csv", _history(read))):
             for table, rows in tables:
                 yield f"{folder}/{table.name}.csv", table_csv(table, rows)
     if "xlsx" in formats:
+        created = last_arrival_time(read)
         yield f"{CURRENT}/{WORKBOOK}", tables_to_workbook(current, created)
-        yield WORKBOOK, tables_to_workbook(history, created)
+        with TemporaryDirectory(prefix="thidua-export-", dir=temporary_folder()) as scratch:
+            yield WORKBOOK, tables_to_workbook(_history(read), created, Path(scratch))
     if "parquet" in formats:
         for table, rows in current:
             yield f"{CURRENT}/{table.name}.parquet", _to_typed_parquet(table, rows)
-        for table, rows in history:
-            yield f"parquet/{table.name}.parquet", _to_parquet(table, rows)
+        for table, scanned in _history(read):
+            yield f"parquet/{table.name}.parquet", _to_parquet(table, list(scanned))
 
 
 def _event_lines(archive: HeldFolder, position: int, mask: TextMask) -> Iterator[bytes]:

@@ -67,7 +67,7 @@ def open_data_files(site: Site) -> APIRouter:
         wanted = require_found(_TABLES.get(name), name)
         with site.read_models.open_snapshot() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
-            rows, moment = published_rows(read, wanted), last_arrival_time(read)
+            rows, moment = list(published_rows(read, wanted)), last_arrival_time(read)
         if kind == "csv":
             return _download_response(
                 open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv"

@@ -130,14 +130,13 @@ def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[b
     return positions
 
 
-def published_rows(read: ReadSnapshot, table: Table) -> list[Row]:
-    """Return the rows of any table for a download, without any withheld text."""
-    rows = read.rows(table)
-    if table is search_entries and read.mask and rows:
-        # The index also holds each text as separate words, which the mask does not recognise.
-        hidden = set(withheld_positions_in_index(read))
-        return [row for row in rows if row["position"] not in hidden]
-    return rows
+def published_rows(read: ReadSnapshot, table: Table) -> Iterator[Row]:
+    """Yield the rows of any table for a download, without any withheld text."""
+    if table is not search_entries or not read.mask or not read.has_table(table):
+        return read.scan(table)
+    # The index also holds each text as separate words, which the mask does not recognise.
+    hidden = set(withheld_positions_in_index(read))
+    return (row for row in read.scan(table) if row["position"] not in hidden)
 
 
 def _with_tokens(
