@@ -668,7 +668,9 @@ def test_neither_outdated_keys_nor_a_former_keys_backup_pass_with_yes(lost, new)
     assert "replaced after these were copied" in outdated.stderr
     assert "--accept-former-key" in former.stderr
     assert not new.data.exists()
-    succeeded(recover(new, new.nas, "--yes", "--accept-former-key", keys=newer))
+    succeeded(
+        recover(new, new.nas, "--yes", "--accept-former-key", "--without-root-key", keys=newer)
+    )
 
 
 @pytest.mark.extended
