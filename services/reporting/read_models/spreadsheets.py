@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from decimal import Decimal
+from itertools import batched
 from pathlib import Path
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -16,6 +17,7 @@ Cell: TypeAlias = str | int | Decimal | date | None
 
 XLSX: Final = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 CSV: Final = "text/csv; charset=utf-8"
+_ROWS_PER_BATCH: Final = 1000
 _BOM: Final = "\ufeff"
 _FORMULA_PREFIXES: Final = ("=", "+", "-", "@", "\t", "\r")
 _NEGATIVE_NUMBER: Final = re.compile(r"-[0-9]+(?:\.[0-9]+)?")
@@ -37,7 +39,9 @@ class Sheet(NamedTuple):
 
 def csv_file(head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
     """Return a CSV file for spreadsheet programs: UTF-8 with a BOM, decimal points, and ISO 8601 dates."""
-    return _BOM.encode() + csv_rows([head]) + csv_rows(rows)
+    # A text buffer takes four bytes for each character, so it holds only one batch.
+    batches = batched(rows, _ROWS_PER_BATCH, strict=False)
+    return b"".join([_BOM.encode(), csv_rows([head]), *map(csv_rows, batches)])
 
 
 def csv_rows(rows: Iterable[Sequence[Cell]]) -> bytes:
