@@ -9,7 +9,12 @@ from typing import Final
 
 lazy from sqlalchemy import Engine
 
-from services.reporting.engine.database import advance_position, open_engine, write_transaction
+from services.reporting.engine.database import (
+    advance_position,
+    open_engine,
+    open_temporary_engine,
+    write_transaction,
+)
 from services.reporting.engine.empty_tables import copy_empty_tables
 from services.reporting.engine.rows import BufferedRows, Row
 from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
@@ -29,11 +34,11 @@ def read_models_as_of(
     pages: PageReader, position: int, projections: Iterable[Projection] = ALL
 ) -> Engine:
     """
-    Return an in-memory database engine with the read models of the first *position* entries.
+    Return a temporary database engine with the read models of the first *position* entries.
 
-    Only one thread at a time may use the engine. Call ``dispose()`` to free its memory.
+    Only one thread at a time may use the engine. Call ``dispose()`` to free its space.
     """
-    engine = open_engine("sqlite://")
+    engine = open_temporary_engine()
     try:
         project_until_position(engine, pages, position, projections)
     except BaseException:
