@@ -5,6 +5,7 @@ import os
 import subprocess
 import time
 from collections.abc import Iterator
+from itertools import chain
 from pathlib import Path
 from typing import Any, Final
 
@@ -18,6 +19,7 @@ from tests.bench.largest_installation import status_mib
 from tests.bench.measures import cpu_seconds
 from tests.bench.province import AUTHORITY, unit_code
 from tests.bench.starting import THIDUA
+from tests.bench.tenth_year_recovery import time_recovery
 
 type Cost = tuple[float, float]
 """CPU seconds, and the peak memory in MiB."""
@@ -79,6 +81,11 @@ def _time_commands(
         yield f"thidua {name}", (took.cpu, took.resident / 1.024)
 
 
+def _time_operations(kept: Path, year: int, folder: Path) -> Iterator[tuple[str, Cost]]:
+    for name, took in time_recovery(kept / "keys", kept / f"sealed-{year}", folder):
+        yield name, (took.cpu, took.resident / 1.024)
+
+
 def _write_years(kept: Path, release: str, clusters: int, variables: dict[str, str]) -> None:
     years = YEARS[release]
     if not (kept / release / str(years[-1]) / "about.json").exists():
@@ -108,12 +115,15 @@ def measure_tenth_year(report: Report, folder: Path, kept: Path, clusters: int) 
 
 
 def measure_tenth_year_audit(report: Report, folder: Path, kept: Path, clusters: int) -> None:
-    """Add the cost of an auditor's commands in the first and the tenth year to *report*."""
+    """Add the cost of an auditor's and an operator's commands in the first and the tenth year to *report*."""
     releases = release_variables(folder / "baseline")
     for release, variables in releases.items():
         _write_years(kept, release, clusters, variables)
     for year in YEARS["now"]:
-        costs = _time_commands(kept / "now" / str(year), releases["now"], folder / f"year-{year}")
+        costs = chain(
+            _time_commands(kept / "now" / str(year), releases["now"], folder / f"export-{year}"),
+            _time_operations(kept, year, folder / f"machines-{year}"),
+        )
         _add_costs(report, {f"year {year}: {name}": cost for name, cost in costs}, MOST_MIB)
 
 
