@@ -53,8 +53,8 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str, is_practice: bool
         if re.search(r"read models .* unchanged", report):
             back = re.sub(r".*# only if the read models changed\n", "", back)
             notes.append("the read models were unchanged")
-        if clone.run(f"git ls-tree {release} deploy/places"):
-            back = re.sub(r".*move-data --back.*\n", "", back)
+        if not clone.run(f"git ls-tree {release} deploy/places"):
+            back = back.replace("make down\n", "make down\ndeploy/admin move-data --back\n")
         clone.run(back.replace("RELEASE-COMMIT", release))
         require(clone.entries() == before, "the log has changed")
         require(not (clone.folder / "deploy" / ".env").is_symlink(), "the settings have moved")
