@@ -68,7 +68,9 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
         stack.as_root("rm -rf secrets/* && cp -a backup-keys/one/. secrets/")
         stack.compose("--profile", "provision", "run", "--rm", "--no-TTY", "provision")
         stack.compose("up", "--detach", "--wait", "redis", "postgres")
-        stack.operator("restore", "/backups/one", "--reason", "Diễn tập khôi phục")
+        stack.operator(
+            "restore", "/backups/one", "--without-receipts", "--reason", "Diễn tập khôi phục"
+        )
         stack.up()
         require(stack.entries()[: len(before)] == before, "the restored log differs")
         notes.append(f"{len(before)} entries")

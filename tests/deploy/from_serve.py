@@ -33,7 +33,9 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
         stack.compose("build", "init", seconds=900)
         stack.compose("--profile", "provision", "run", "--rm", "--no-TTY", "provision")
         stack.compose("up", "--detach", "--wait", "redis", "postgres")
-        restored = stack.operator("restore", "/backups/one", "--reason", "Chuyển sang", "--json")
+        restored = stack.operator(
+            "restore", "/backups/one", "--without-receipts", "--reason", "Chuyển sang", "--json"
+        )
         require(json.loads(restored)["equal"], restored)
         stack.up()
         require([stored.raw for stored in stack.entries()[:last]] == before, "the log differs")

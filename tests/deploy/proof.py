@@ -202,7 +202,14 @@ def check_restored(stack: Stack) -> str:
     before, served = stack.entries(), _fingerprints(stack)
     stack.lose_stores()
     stack.compose("up", "--detach", "--wait", "redis", "postgres")
-    output = stack.operator("restore", "/backups/one", "--verify", "--reason", "Diễn tập khôi phục")
+    output = stack.operator(
+        "restore",
+        "/backups/one",
+        "--without-receipts",
+        "--verify",
+        "--reason",
+        "Diễn tập khôi phục",
+    )
     require("khớp / equal" in output, output)
     stack.up()
     after = stack.entries()

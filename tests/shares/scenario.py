@@ -177,7 +177,11 @@ def _restore(machine):
     with Served(machine.work, "restored") as restored:
         shutil.copytree(machine.work / "keys", restored.data / "secrets")
         machine.give(restored.data)
-        said = succeeded(restored.admin("restore", backup, "--verify", "--reason", "Hỏng máy cũ"))
+        said = succeeded(
+            restored.admin(
+                "restore", backup, "--without-receipts", "--verify", "--reason", "Hỏng máy cũ"
+            )
+        )
         assert "equal" in said, said
         restored.start()
         assert entry(restored.url, position) == recorded

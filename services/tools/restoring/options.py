@@ -37,6 +37,16 @@ AcceptFormerKey = Annotated[
         ),
     ),
 ]
+WithoutReceipts = Annotated[
+    bool,
+    typer.Option(
+        "--without-receipts",
+        help=both(
+            "Không chờ biên nhận: bỏ hẳn các mục bị mất và mở trang.",
+            "Await no receipts: give up the lost entries, and open the site.",
+        ),
+    ),
+]
 KeysFolder = Annotated[
     Path | None,
     typer.Option(

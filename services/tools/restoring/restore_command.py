@@ -23,7 +23,14 @@ from services.tools.options import (
     Target,
     parse_fingerprint_option,
 )
-from services.tools.restoring.options import AcceptFormerKey, AcceptLoss, Access, KeysFolder, Reason
+from services.tools.restoring.options import (
+    AcceptFormerKey,
+    AcceptLoss,
+    Access,
+    KeysFolder,
+    Reason,
+    WithoutReceipts,
+)
 from services.tools.restoring.steps.backup_restore import run_restore
 from thidua.cli.answers import AsJson
 from thidua.cli.help import command_help
@@ -35,10 +42,10 @@ from thidua.language import both
     Khôi phục một bản sao lưu vào hệ thống trống.
 
     Lệnh kiểm tra bản sao lưu và hỏi nhân chứng trước. Nếu không đạt thì không ghi gì (mã thoát 4). Nếu có
-    điểm chốt, các mục sau bản sao lưu được đọc từ đó.
+    điểm chốt, các mục sau bản sao lưu được đọc từ đó; nếu không, hãy dùng recover để đưa lại các mục đó.
     """,
     examples=[
-        'thidua admin --data new-data restore backup-1 --keys keys-1 --reason "…"',
+        'thidua admin --data new-data restore backup-1 --keys keys-1 --without-receipts --reason "…"',
         "thidua serve --data new-data",
     ],
 )
@@ -55,6 +62,7 @@ def restore(
             )
         ),
     ] = True,
+    without_receipts: WithoutReceipts = False,
     accept_loss: AcceptLoss = False,
     accept_former_key: AcceptFormerKey = False,
     fingerprint: Fingerprint = None,
@@ -72,7 +80,8 @@ def restore(
     Restore a backup into an empty system.
 
     The backup is verified and the witnesses are queried first. If verification fails, nothing is written
-    (exit 4). With a commit point, the entries after the backup are read from there.
+    (exit 4). With a commit point, the entries after the backup are read from there. Without one, use
+    recover, which puts them back.
     """
     with exit_on_error():
         settings = BackupSettings.with_overrides(
@@ -88,6 +97,7 @@ def restore(
             reason=reason,
             verify=verify,
             accept_loss=accept_loss,
+            may_give_up_entries=without_receipts,
             access=access,
             keys=keys,
             policy=policy,

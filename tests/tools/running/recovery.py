@@ -73,7 +73,11 @@ def recovered(served, publisher=None, failing=()):
     with Served(folder) as restored:
         shutil.copytree(keys, restored.data / "secrets")
         shutil.copy(backup / "configuration" / "settings.env", restored.data)
-        succeeded(restored.admin("restore", backup, "--reason", "Diễn tập khôi phục"))
+        succeeded(
+            restored.admin(
+                "restore", backup, "--without-receipts", "--reason", "Diễn tập khôi phục"
+            )
+        )
         restored.start()
         assert entry(restored.url, last) == entry(served.url, last)
         position = record_new_unit(restored.url, publisher)

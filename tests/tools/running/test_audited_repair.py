@@ -109,7 +109,7 @@ def test_a_lost_day_that_is_resent_in_the_wrong_order_is_left_to_the_auditor(tmp
 
     with Served(tmp_path, "new") as restored:
         shutil.copytree(keys, restored.data / "secrets")
-        succeeded(restored.admin("restore", backup, "--reason", "Hỏng ổ đĩa"))
+        succeeded(restored.admin("restore", backup, "--without-receipts", "--reason", "Hỏng ổ đĩa"))
         restored.start("--access", "public")
         receipts = tmp_path / "receipts"
         receipts.mkdir()

@@ -80,7 +80,9 @@ def signer_of_new_receipt(served, unit, spki):
 
 def restore(served, backup, keys):
     shutil.copytree(keys, served.data / "secrets")
-    return succeeded(served.admin("restore", backup, "--reason", "Diễn tập khôi phục"))
+    return succeeded(
+        served.admin("restore", backup, "--without-receipts", "--reason", "Diễn tập khôi phục")
+    )
 
 
 def check(replaced, backup, keys):

@@ -123,21 +123,27 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
     for number in (1, 2):
         with Served(tmp_path, f"restored-{number}") as restored:
             backup = (tmp_path / f"backup-{number}", "--keys", tmp_path / "keys-3", *REASON)
-            refused = restored.admin("restore", *backup)
+            refused = restored.admin("restore", "--without-receipts", *backup)
             assert (refused.returncode, "--accept-former-key" in refused.stderr) == (1, True)
             assert not home(restored).exists()
-            succeeded(restored.admin("restore", *backup, "--accept-former-key"))
+            succeeded(
+                restored.admin("restore", "--without-receipts", *backup, "--accept-former-key")
+            )
             restored.start()
             archive = restored.wait_until_verifiable(record_new_unit(restored.url, root)).public
             assert [audit(archive, paper) for paper in papers[1:]] == [(9, True), (0, False)]
 
     with Served(tmp_path, "outdated") as outdated:
         backup = (tmp_path / "backup-3", "--keys", tmp_path / "keys-2", *REASON)
-        refused = outdated.admin("restore", *backup, "--accept-former-key")
+        refused = outdated.admin("restore", "--without-receipts", *backup, "--accept-former-key")
         assert (refused.returncode, "--fingerprint" in refused.stderr) == (1, True)
-        old_paper = outdated.admin("restore", *backup, "--fingerprint", papers[1])
+        old_paper = outdated.admin(
+            "restore", "--without-receipts", *backup, "--fingerprint", papers[1]
+        )
         assert (old_paper.returncode, "were replaced after" in old_paper.stderr) == (1, True)
-        report = succeeded(outdated.admin("restore", *backup, "--fingerprint", papers[-1]))
+        report = succeeded(
+            outdated.admin("restore", "--without-receipts", *backup, "--fingerprint", papers[-1])
+        )
         assert "cannot start" in report
         assert "Start the system" not in report
         assert "log replace-keys --yes" in refusal_to_start(outdated)
@@ -185,7 +191,14 @@ def test_a_log_cut_within_an_append_goes_on_after_every_key_is_lost(tmp_path, se
     (tmp_path / "lost").mkdir()
     paper, authority, cause = back_up_cut_year(tmp_path / "lost", service)
     with Served(tmp_path) as served:
-        restore = ("restore", tmp_path / "lost" / "backup", "--fingerprint", paper, *REASON)
+        restore = (
+            "restore",
+            "--without-receipts",
+            tmp_path / "lost" / "backup",
+            "--fingerprint",
+            paper,
+            *REASON,
+        )
         assert "log replace-keys --yes" in succeeded(served.admin(*restore))
         replaced = replace_keys(served)
         served.start()

@@ -76,7 +76,11 @@ def test_the_status_reports_the_change(rotated):
 def test_the_new_key_signs_an_invitation_and_a_restore(rotated, tmp_path):
     assert "/tham-gia#" in succeeded(rotated.admin("log", "invite"))
     copies = (rotated.folder / "after", "--keys", rotated.folder / "usb")
-    restored = json.loads(with_passphrase(Served(tmp_path), "restore", *copies, *REASON, "--json"))
+    restored = json.loads(
+        with_passphrase(
+            Served(tmp_path), "restore", "--without-receipts", *copies, *REASON, "--json"
+        )
+    )
     assert (restored["announced"], restored["key_warnings"]) == (True, [])
 
 
@@ -87,7 +91,9 @@ def test_an_earlier_backup_is_restored_with_the_former_key_which_is_then_replace
     copies = (rotated.folder / "before", "--keys", rotated.folder / "usb")
     assert "replace it again" in with_passphrase(rotated, "backup", *copies, "--check")
     with Served(tmp_path) as served:
-        assert "replace it again" in with_passphrase(served, "restore", *copies, *REASON)
+        assert "replace it again" in with_passphrase(
+            served, "restore", "--without-receipts", *copies, *REASON
+        )
         served.start()
         assert "is not an active signing key" in served.admin("log", "invite").stderr
         rotate(served)

@@ -187,13 +187,16 @@ def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(runn
     backup, keys = served.folder / "backup", served.folder / "keys"
     succeeded(running.admin("backup", backup, "--plain-keys", "--same-disk", "--keys", keys))
     succeeded(running.admin("backup", backup, "--check"))
-    refused = running.admin("restore", backup, "--reason", "Diễn tập")
+    refused = running.admin("restore", backup, "--without-receipts", "--reason", "Diễn tập")
     assert (refused.returncode, "is not empty" in refused.stderr) == (1, True)
 
     shutil.copytree(keys, served.data / "secrets")
     shutil.copy(backup / "configuration" / "settings.env", served.data)
     assert read_manifest(backup).access == "public"
-    succeeded(served.admin("restore", backup, "--reason", "Chuyển sang máy mới"))
+    restore = ("restore", backup, "--reason", "Chuyển sang máy mới")
+    unmeant = served.admin(*restore)
+    assert (unmeant.returncode, "use the command recover" in unmeant.stderr) == (1, True)
+    succeeded(served.admin(*restore, "--without-receipts"))
     # The mail server is never contacted, because no mail is due.
     served.start(
         THIDUA_MAIL_FROM="so@example.vn", THIDUA_SMTP_URL=f"smtp://127.0.0.1:{free_port()}"

@@ -27,7 +27,7 @@ from services.tools.installation.served.data_folder import DataFolder
 from services.tools.installation.served.installation import ServedInstallation
 from services.tools.installation.site_settings import SiteSettings
 from services.tools.options import DEFAULT_DATA, Data, PolicyFile
-from services.tools.restoring.options import AcceptFormerKey, Reason
+from services.tools.restoring.options import AcceptFormerKey, Reason, WithoutReceipts
 from services.tools.restoring.putting_back.ending import Collected
 from services.tools.restoring.recover import steps
 from services.tools.restoring.recover.consent import USUAL_REASON, Consent
@@ -193,16 +193,7 @@ def recover(
             ),
         ),
     ] = None,
-    without_receipts: Annotated[
-        bool,
-        typer.Option(
-            "--without-receipts",
-            help=both(
-                "Không chờ biên nhận: bỏ hẳn các mục bị mất và mở trang.",
-                "Await no receipts: give up the lost entries, and open the site.",
-            ),
-        ),
-    ] = False,
+    without_receipts: WithoutReceipts = False,
     rehearse: Annotated[
         bool,
         typer.Option(

@@ -128,6 +128,7 @@ def run_restore(
     replaces_log: bool = False,
     is_commit_point_whole: bool = True,
     awaits_receipts: bool = False,
+    may_give_up_entries: bool = True,
     report: Callable[[dict[str, Any]], Iterable[str]] | None = None,
 ) -> dict[str, Any]:
     """
@@ -137,7 +138,8 @@ def run_restore(
     witnesses, and a longer log there does not stop it. With *replaces_log*, the system need not be empty: the
     caller has found that the backup has all of its entries. Its evidence files and mail addresses stay. Unless
     *is_commit_point_whole*, the log may have gone on without it, and so the restore is recorded. If it
-    *awaits_receipts*, it is only marked, because the record must follow the entries that are put back.
+    *awaits_receipts*, it is only marked, because the record must follow the entries that are put back. Unless it
+    *may_give_up_entries*, a real log is restored only with its commit point.
     """
     if backup is not None or accept_loss:
         reason = validate_reason(reason)
@@ -177,7 +179,7 @@ def run_restore(
                 # A recovery has named the other backups in its plan, and knows which of them fail verification.
                 if not replaces_log:
                     newer_backup = describe_newer_backup(backup, checked.manifest)
-                _check_not_continued(checked.manifest, accept_loss=accept_loss)
+                _check_loss(checked.manifest, accept_loss=accept_loss, is_meant=may_give_up_entries)
         # Keys without a genesis record belong to no log: Compose makes them for one that is yet to be set up.
         own = home if trust.record is None else make_draft()
         key_folder = (own if keys is None else genesis_folder) / "keys"
@@ -262,12 +264,20 @@ def _temporary_folder(stack: ExitStack) -> Path:
     return Path(stack.enter_context(TemporaryDirectory()))
 
 
-def _check_not_continued(manifest: Manifest, *, accept_loss: bool) -> None:
-    """Refuse to restore a backup without the commit point that has its later entries, unless a loss is accepted."""
+def _check_loss(manifest: Manifest, *, accept_loss: bool, is_meant: bool) -> None:
+    """Refuse to restore a backup without a commit point, unless the loss of its later entries is accepted."""
     if LATER_ENTRIES_COMMITTED in manifest.absent and not accept_loss:
         raise NotRestoredError(
             "sổ này có điểm chốt giữ các mục sau bản sao lưu: hãy đặt THIDUA_COMMIT_POINT_URL; kho đã mất thì dùng --accept-loss",
             "this log's later entries are in its commit point: set THIDUA_COMMIT_POINT_URL, or use --accept-loss if the bucket is lost",
+        )
+    # The first start would close ballots without their lost votes, and admit revoked tokens.
+    if not (is_meant or accept_loss or manifest.origin.startswith("sandbox/")):
+        raise NotRestoredError(
+            "có thể đã mất các mục sau bản sao lưu này, và restore không đưa lại được: hãy dùng lệnh recover; "
+            "nếu không có mục nào sau đó, hoặc muốn bỏ hẳn các mục đó, hãy thêm --without-receipts",
+            "entries after this backup may be lost, and restore cannot put them back: use the command recover; "
+            "if there are none, or you mean to give them up, add --without-receipts",
         )
 
 
