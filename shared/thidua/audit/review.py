@@ -170,7 +170,7 @@ class Review:
             if self._is_of_one_office or (receipts and restore in receipts.examined_restores):
                 continue
             silent = receipts.list_silent_offices(restore) if receipts else ()
-            text = describe_unexamined(restore)
+            text = describe_unexamined(restore, has_every_office=bool(receipts and not silent))
             self.caveats.add(loss_caveat("repair-not-examined", restore, text, silent))
 
 

@@ -99,6 +99,11 @@ def describe_ending(ending: Ending) -> Iterator[str]:
             f"Có {result.gaps} mục bị mất không có biên nhận. Đó có thể là tệp tải lên, HOẶC LÀ SỰ KIỆN CỦA {vouched}; nếu không chắc, hãy bỏ --answered.",
             f"Lost entries without a receipt: {result.gaps}. They may be uploads, OR EVENTS OF {vouched}; if in doubt, leave out --answered.",
         )
+    elif result.gaps:
+        yield "  ! " + both(
+            f"Có {result.gaps} mục bị mất không có biên nhận, chẳng hạn tệp tải lên; Bàn làm việc sẽ nêu các tệp cần tải lại. Các mục sau đó mang số nhỏ hơn số trên biên nhận; hãy báo cho người kiểm tra.",
+            f"Lost entries without a receipt, such as uploads: {result.gaps}. The desks will name the files to upload again. Later entries get lower numbers than on their receipts; tell the auditor.",
+        )
     silent = ending.answers.find_silent()
     yield from _section(
         both(

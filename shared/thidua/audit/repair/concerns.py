@@ -39,8 +39,8 @@ _SENTENCES: Final = {
         "Refused when resent: {0}, first recorded on {1}. {2}",
     ),
     "unexplained": both(
-        "Không rõ nội dung: {0} mục bị mất (số thứ tự cũ {1}) không có biên nhận.",
-        "Unexplained: no receipt for {0} of the lost positions {1}.",
+        "Không rõ nội dung: {0} mục bị mất (số thứ tự cũ {1}) không có biên nhận. Việc tải tệp lên vốn không có biên nhận.",
+        "Unexplained: no receipt for {0} of the lost positions {1}. An upload has none.",
     ),
     "deadline": both(
         "Vào sổ sau hạn: {0}, gửi ngày {1}, sổ ghi ngày {2}. Hạn trước sự cố là hết ngày {3}: lần gửi đầu {4}, nhưng sổ có thể đang tính trễ theo ngày mới.",

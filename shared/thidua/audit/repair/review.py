@@ -79,7 +79,9 @@ class RepairReview:
         returned = self._match_returned()
         returned |= {name: one for name, one in outcome.returned.items() if one.refusal is None}
         concerns = Concerns(self._names, self._tail, self._restores[-1].restored_ms)
-        concerns.add_other_entries(self._other_entries(), self._lost, returned)
+        # An entry that was put back in its place is the first one, and so no repetition.
+        standing = {name: one for name, one in returned.items() if not self._is_in_place(one)}
+        concerns.add_other_entries(self._other_entries(), self._lost, standing)
         for lost in self._lost:
             concerns.add_lost(lost, returned.get(lost.hash), outcome.last_days.get(lost.hash))
         for event in self._find_delayed_events():
@@ -161,6 +163,14 @@ class RepairReview:
         later = (one.restore for one in self._lost if one.rx_ms >= time_ms)
         return next((restore for restore in later if restore.kept < logged.position), None)
 
+    def _has_own_receipt(self, logged: Logged) -> bool:
+        # A receipt without its event may have been fetched from the server, which signs one for any entry.
+        return logged.hash in self._confirmed and logged.hash in self._copies
+
+    def _is_in_place(self, logged: Logged) -> bool:
+        """Return whether an entry arrived before a loss, and still agrees with its office's receipt."""
+        return self._has_own_receipt(logged) and bool(self._restore_that_lost(logged, logged.rx_ms))
+
     def _replay_with_guesses(self) -> Replayed:
         """Replay the history. If the receipts leave gaps, the events that were signed during the loss may fill them."""
         outcome = self._replay([])
@@ -182,11 +192,10 @@ class RepairReview:
         backup_ms = self._tail.entry_at(self._tail.kept).rx_ms
         times = {logged: max(logged.signed_ms or 0, backup_ms) for logged in guessed}
         # An event that awaited its decision in the backup has kept its arrival, but not its place.
-        # A receipt without its event may have been fetched from the server, which signs one for any entry.
         times |= {
             one: one.rx_ms
             for one in self._other_entries()
-            if one.hash in self._confirmed and one.hash in self._copies and one not in times
+            if self._has_own_receipt(one) and one not in times
         }
         arrivals = list(self._lost)
         for logged, rx_ms in times.items():

@@ -80,8 +80,13 @@ _FAILURE: Final = both(
 )
 
 
-def describe_unexamined(restore: Cause) -> str:
+def describe_unexamined(restore: Cause, *, has_every_office: bool) -> str:
     day = format_day(restore.restored_ms)
+    if has_every_office:
+        return both(
+            f"Sổ được khôi phục ngày {day.vi} (mục {restore.position}). Cơ quan nào cũng đã cung cấp biên nhận, và không biên nhận nào cho thấy có sự kiện bị mất. Cần xác minh các cơ quan đã cung cấp cả biên nhận mới nhất, từ mọi thiết bị.",
+            f"The log was restored on {day.en} (entry {restore.position}). Every office gave receipts, and none shows a lost event. Check that they include the newest ones, from every device.",
+        )
     return both(
         f"Sổ được khôi phục ngày {day.vi} (mục {restore.position}), nhưng việc khắc phục CHƯA được xem xét, vì không biên nhận nào được cung cấp cho thấy có sự kiện bị mất. Đề nghị mọi cơ quan cung cấp biên nhận.",
         f"The log was restored on {day.en} (entry {restore.position}). That repair was NOT examined, because no given receipt shows a lost event. Ask every office for its receipts.",

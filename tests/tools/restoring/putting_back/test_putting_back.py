@@ -69,6 +69,23 @@ def test_an_audit_with_all_receipts_passes_and_reports_the_restore(year, tmp_pat
         "NOT_CHECKED",
     }
     assert "restore" in {caveat.kind for caveat in verified.caveats}
+    assert any("Every office gave receipts" in caveat.en for caveat in verified.caveats)
+
+
+def test_a_gap_is_named_and_the_entries_before_it_are_not_called_entered_again(year, tmp_path):
+    operator = before(year, "07-01 00:00")
+    kept = len(operator.raw)
+    for unit, time in (("LCA", "07-01 08:00"), ("SLA", "07-01 09:00"), ("LCH", "07-01 10:00")):
+        report(operator, unit, time)
+    lines = files_of(year.founding, operator.raw, ["SLA"])
+    ending = recover(year, operator.raw[:kept], lines, LATER)
+    restored = Operator(year, kept)
+
+    verified = restored.audit(restored.seal(tmp_path, ending.log.added), lines)
+
+    assert "without a receipt, such as uploads: 1" in plan_of(ending)
+    kinds = {concern.kind for caveat in verified.caveats for concern in caveat.concerns}
+    assert kinds & {"unexplained", "entered-again"} == {"unexplained"}
 
 
 def test_scoring_stays_open_while_one_office_of_the_cluster_is_silent(year):
