@@ -50,10 +50,15 @@ def get(office, path):
     return asyncio.run(office.client.get(path))
 
 
-@pytest.mark.parametrize("number", sorted({ORDINARY.index(edit) % ROUNDS for edit in HARMLESS}))
+def round_of(edit):
+    # Together with a changed score, the end of the extension changes a rank.
+    return ROUNDS if str(edit) == "gia-han/yearly_report=" else ORDINARY.index(edit) % ROUNDS
+
+
+@pytest.mark.parametrize("number", sorted(set(map(round_of, HARMLESS))))
 def test_a_typing_error_in_any_cell_gives_the_year_that_never_had_it(trial, number, tmp_path):
     year, office = trial.year, trial.year.authority
-    edits = (edit for edit in ORDINARY[number::ROUNDS] if edit in HARMLESS)
+    edits = (edit for edit in HARMLESS if round_of(edit) == number)
     draft = {key: text for edit in edits for key, text in edit.draft.items()}
 
     def correct():
