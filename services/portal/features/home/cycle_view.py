@@ -54,7 +54,11 @@ from services.reporting.read_models.scoring.score_queries import (
 from services.reporting.read_models.scoring.self_scores import SelfScore, read_self_scores
 from services.reporting.read_models.seasons import Seasons, read_seasons
 from services.reporting.read_models.stages import Stage, read_stages
-from services.reporting.read_models.year.board import reached_milestones, read_progress_board
+from services.reporting.read_models.year.board import (
+    preload_milestones,
+    reached_milestones,
+    read_progress_board,
+)
 from services.reporting.read_models.year.cycles import Cycle, find_cycle
 from services.units import queries as units
 from thidua.clock import local_day
@@ -548,11 +552,9 @@ def current_cycle_views(request: DeskRequest) -> list[CycleView]:
         key=lambda name: parse_subject(name).year,
     )
     views = [CycleView(request, cycle) for cycle in cycles]
-    active = [
-        view
-        for view in views
-        if view.cycle_row.year >= earliest and request.tasks(request.now, view.cycle)
-    ]
+    recent = [view for view in views if parse_subject(view.cycle).year >= earliest]
+    preload_milestones(request.read, [view.cycle for view in recent])
+    active = [view for view in recent if request.tasks(request.now, view.cycle)]
     if not active:
         return [view for view in views if view.cycle_row.opened][-1:]
     today = local_day(request.now)

@@ -23,7 +23,7 @@ from services.reporting.read_models.registry.members import (
 )
 from services.reporting.read_models.registry.organisations import find_cluster_organisation
 from services.reporting.read_models.registry.unit_queries import get_name_lookup
-from services.reporting.read_models.registry.units import memberships, unit_names, units
+from services.reporting.read_models.registry.units import memberships, units
 from services.reporting.read_models.reports.period_reports import period_reports
 from services.reporting.read_models.reports.report_queries import submitted_reports
 from services.reporting.read_models.reports.reports import reports
@@ -35,6 +35,7 @@ from services.reporting.read_models.rulebook.rules import (
     rulebooks,
 )
 from services.reporting.read_models.scoring.scores import teams
+from services.reporting.read_models.voting.ballots import ballots
 from services.reporting.read_models.year.audiences import list_participants
 from services.reporting.read_models.year.cycles import cycles as cycle_rows
 from services.reporting.read_models.year.cycles import (
@@ -68,10 +69,10 @@ def read_progress_boards(
     read: ReadSnapshot, cycles: Sequence[str], now: datetime | None = None
 ) -> list[Board]:
     """Return the progress boards of several cycles, with one query per table however many there are."""
+    preload_milestones(read, cycles)
     for table in (
-        steps, milestones, suspensions, extensions, teams, period_reports,
-        inspections.inspections, inspections.remedies, rulebooks, cycle_rows, drafts,
-        reports, signed_papers, pledges, target_results, conferences,
+        suspensions, extensions, teams, period_reports, inspections.inspections, inspections.remedies,
+        steps, rulebooks, drafts, reports, signed_papers, pledges, target_results,
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
     read.preload(milestones, "cycle", [Frame(cycle).before for cycle in cycles])
@@ -80,7 +81,7 @@ def read_progress_boards(
     clusters = [cycle.split("/")[1] for cycle in cycles]
     codes = [row["unit"] for row in read.preload(memberships, "cluster", clusters)]
     read.preload(units, "unit", codes)
-    read.preload(unit_names, "unit", codes)
+    get_name_lookup(read).load(codes)
     get_name_lookup(read).load_listings(cycles)
     moment = now or last_arrival_time(read)
     results = []
@@ -94,6 +95,12 @@ def read_progress_boards(
 def reached_milestones(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     """Return the time at which a cycle first reached each of its milestones."""
     return {name: row["first"] for name, row in read_milestone_rows(read, cycle).items()}
+
+
+def preload_milestones(read: ReadSnapshot, cycles: Sequence[str]) -> None:
+    """Load how far several cycles have come, with one query per table however many there are."""
+    for table in (cycle_rows, milestones, conferences, ballots):
+        read.preload(table, "cycle", cycles)
 
 
 def list_cycles_awaiting_ranking(read: ReadSnapshot, cycles: Sequence[str]) -> list[str]:
