@@ -210,6 +210,11 @@ class LogToRestore:
         spki = public_key_in(path)
         return spki and find_service_kid(self.registered_keys(), service, spki)
 
+    @property
+    def authority(self) -> str:
+        """The code of the authority that founded the log."""
+        return self._root[0]
+
     def add_restore_event(
         self,
         reason: str,
@@ -231,7 +236,7 @@ class LogToRestore:
         if root is None:
             self.unannounced = Restore(kept, reason)
             return
-        authority, _ = self._root
+        authority = self.authority
         # In a sandbox, use the log's own time, so that its clock does not move past the events still to be
         # played.
         clock = self.kept.clock.get(authority if self.kept.sandbox else UNITS.service, 0)
@@ -247,7 +252,7 @@ class LogToRestore:
         self, root: SigningKey, subject: str, data: EventData, event_id: str, signed_ms: int
     ) -> bytes:
         """Sign the root key's next event to the units service."""
-        authority, _ = self._root
+        authority = self.authority
         spki = root.verifying_key.spki
         kid = next(key.kid for key in self.registered_keys().values() if key.spki == spki)
         head = self.rejudging.authentic.head("units", kid)

@@ -6,14 +6,16 @@ from dataclasses import dataclass, field
 from typing import NamedTuple, Self
 lazy from collections.abc import Mapping, Sequence
 
-from thidua.client.receipts import DOOR
+from thidua.client.receipts import DOOR, entry_hash
 from thidua.clock import parse_ms, to_ms
 from thidua.contracts import service_of
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.deciding.batch import InboxItem, ReadItem, read_item
+from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
 from thidua.language import both
+from thidua.log.entry import read_entry, write_recorded
 from thidua.signing import ParsedJws, VerifyingKey
 from thidua.signing.base64url import encode_base64url
 lazy from services.backups.redis_state import PendingEvent
@@ -75,6 +77,16 @@ class Arrival(NamedTuple):
     @property
     def was_recorded(self) -> bool:
         return self.receipt is not None and self.receipt.receipt.outcome == "recorded"
+
+    def find_judge_version(self) -> int | None:
+        """Return the judge version that recorded the event. Its receipt has the hash of an entry that names it."""
+        if self.receipt is None or not self.was_recorded:
+            return None
+        for version in range(NEWEST, 0, -1):
+            raw = write_recorded(self.rx_ms, f"{self.service}/{version}", self.read.item.jws or b"")
+            if entry_hash(read_entry(1, raw)) == self.receipt.receipt.entry_hash:
+                return version
+        return None
 
 
 @dataclass(slots=True)

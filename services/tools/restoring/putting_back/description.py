@@ -37,6 +37,10 @@ _OBSTACLES: Final = {
     Obstacle.ORDER: both(
         "sổ đã có sự kiện đến muộn hơn", "the log already has an event that arrived later"
     ),
+    Obstacle.RULES: both(
+        "lần đầu được xét theo phiên bản xét khác; cần khóa gốc để áp dụng lại phiên bản đó",
+        "another judge version decided it, and only the root key can activate that one again",
+    ),
     Obstacle.CITATION: both(
         "nêu một vị trí nay không còn là mục cũ",
         "it cites a position that no longer has that entry",
@@ -88,6 +92,11 @@ def describe_ending(ending: Ending) -> Iterator[str]:
         f"Sổ còn đến mục {result.kept}. Số sự kiện được đưa lại với thời điểm nhận ban đầu: {result.count}.",
         f"The log has its entries up to {result.kept}. Events that go back with their first times: {result.count}.",
     )
+    if result.activated is not None:
+        yield both(
+            f"Khóa gốc áp dụng lại phiên bản xét {result.activated}, vì biên nhận cho thấy các sự kiện đã được xét theo phiên bản đó.",
+            f"The root key activates judge version {result.activated} again, because the receipts show that it had decided events.",
+        )
     yield from _describe_files(ending)
     if not ending.is_recorded:
         yield both(
@@ -237,7 +246,8 @@ def _describe_left_out(ending: Ending, names: Mapping[str, str]) -> Iterator[str
         if arrival.was_recorded or arrival.receipt is None:
             envelope = arrival.envelope
             what = describe_event(names, envelope.source, envelope.type, arrival.rx_ms)
-            place = f" ({printable(envelope.subject)}, #{arrival.position or '?'}): "
+            facts = (envelope.subject, envelope.onbehalfof, f"#{arrival.position or '?'}")
+            place = f" ({printable(', '.join(filter(None, facts)))}): "
             line = concat(what, place, _OBSTACLES[obstacle])
             is_ballot = envelope.type in wire_names(b.BallotOpened)
             yield concat(line, ". ", _BALLOT_LOST) if is_ballot else line

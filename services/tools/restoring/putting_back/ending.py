@@ -54,7 +54,7 @@ def plan_ending(
     signers = load_signers(log, keys)
     answers = Answers(log, collected.files, collected.answered)
     history = read_lost_history(log, collected.files, pending, collected.stop_at)
-    result = put_back(log, history, answers, signers, now_ms)
+    result = put_back(log, history, answers, signers, find_root, now_ms)
     answers.check_codes()
     # An entry that went back may have replaced the root key.
     root = find_root()

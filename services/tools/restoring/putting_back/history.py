@@ -4,18 +4,20 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from math import inf
 from typing import NamedTuple
-lazy from collections.abc import Mapping
+lazy from collections.abc import Callable, Mapping
 
 from services.tools.restoring.putting_back.arrivals import is_signed_by_its_key, is_trusted
 from services.tools.restoring.putting_back.offline_judges import OfflineJudges
 from thidua.audit.repair.citations import cited_position
 from thidua.contracts import SERVICES
+from thidua.contracts.units import JudgeActivatedV2
 from thidua.log import read_entry
 lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.putting_back.answers import Answers
 lazy from services.tools.restoring.putting_back.arrivals import Arrival, LostHistory
 lazy from thidua.contracts import Event
 lazy from thidua.deciding.batch import Signer
+lazy from thidua.signing import SigningKey
 
 
 class Obstacle(Enum):
@@ -26,6 +28,7 @@ class Obstacle(Enum):
     KEY = auto()
     CHAIN = auto()
     ORDER = auto()
+    RULES = auto()
     CITATION = auto()
     UNANSWERED = auto()
     INCOMPLETE = auto()
@@ -42,7 +45,8 @@ class PutBack:
     """
     What was added after the *kept* entries: ``count`` events of offices, and all ``recorded`` events.
 
-    ``positions`` maps each event's first position to its new one.
+    ``positions`` maps each event's first position to its new one. ``activated`` is the judge version that the
+    root key has activated again, if any.
     """
 
     kept: int
@@ -50,6 +54,7 @@ class PutBack:
     recorded: list[Event] = field(default_factory=list)
     left_out: list[LeftOut] = field(default_factory=list)
     positions: dict[int, int] = field(default_factory=dict)
+    activated: int | None = None
 
     @property
     def gaps(self) -> int:
@@ -68,6 +73,7 @@ def put_back(
     history: LostHistory,
     answers: Answers,
     signers: Mapping[str, Signer] | None,
+    find_root: Callable[[], SigningKey | None],
     now_ms: int,
 ) -> PutBack:
     """Add to *log* the events of *history* that can go back, and the derived events that are due by *now_ms*."""
@@ -76,7 +82,8 @@ def put_back(
         proven = (one for one in history.arrivals if one.receipt is not None)
         result.left_out += (LeftOut(one, Obstacle.SERVER_KEYS) for one in proven)
     else:
-        _Replay(log, answers, OfflineJudges(log, signers), result).run(history.arrivals, now_ms)
+        replay = _Replay(log, answers, OfflineJudges(log, signers), find_root, result)
+        replay.run(history.arrivals, now_ms)
     result.left_out += (LeftOut(one, Obstacle.STOP) for one in history.beyond)
     return result
 
@@ -86,24 +93,40 @@ class _Replay:
     log: LogToRestore
     answers: Answers
     judges: OfflineJudges
+    find_root: Callable[[], SigningKey | None]
     result: PutBack
     shift: int = 0
     """By how many positions the latest event that went back has moved forward."""
 
     def run(self, arrivals: list[Arrival], now_ms: int) -> None:
         for arrival, limits in zip(arrivals, _find_limits(arrivals), strict=True):
+            version = arrival.find_judge_version()
+            if version is not None and version > self.log.rejudging.version(arrival.service):
+                self._activate(version, limits["units"])
             if arrival.position is not None:
                 last_free = arrival.position - self.shift - 1
                 # No receipt states a wake-up, but the gap before an event shows that there may have been one.
                 if last_free > self.log.kept.position:
                     self.judges.wake(limits, last_free)
-            obstacle = self._find_obstacle(arrival) or self._decide(arrival)
+            obstacle = self._find_obstacle(arrival, version) or self._decide(arrival)
             if obstacle is not None:
                 self.result.left_out.append(LeftOut(arrival, obstacle))
         self.judges.wake(dict.fromkeys(SERVICES, now_ms), inf)
         self.result.recorded = self.judges.recorded
 
-    def _find_obstacle(self, arrival: Arrival) -> Obstacle | None:
+    def _activate(self, version: int, at_ms: int) -> None:
+        """Repeat the activation of a judge version, which has no receipt if a command on the server made it."""
+        root = self.find_root()
+        if root is None:
+            return
+        for service in SERVICES:
+            for number in range(self.log.rejudging.version(service) + 1, version + 1):
+                data = JudgeActivatedV2(service=service, version=number, at_once=True)
+                purpose = f"activated\0{service}/{number}"
+                if self.judges.record_as_root(root, self.log.authority, data, purpose, at_ms):
+                    self.result.activated = number
+
+    def _find_obstacle(self, arrival: Arrival, version: int | None) -> Obstacle | None:
         authentic = self.log.rejudging.authentic
         envelope = arrival.envelope
         if arrival.receipt is not None and not is_trusted(arrival.receipt, authentic):
@@ -115,6 +138,8 @@ class _Replay:
             return Obstacle.CHAIN
         if arrival.rx_ms < authentic.arrivals.least(arrival.service):
             return Obstacle.ORDER
+        if version not in {None, self.log.rejudging.version(arrival.service)}:
+            return Obstacle.RULES
         event = arrival.read.event
         if event is None or not arrival.was_recorded:
             return None

@@ -4,14 +4,18 @@ from pathlib import Path
 from typing import Any
 lazy from collections.abc import Mapping
 
+from services.tools.restoring.putting_back.arrivals import Arrival
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES
 from thidua.deciding.batch import BatchDecider, InboxItem, ReadItem, Signer, read_item
+from thidua.deciding.derived_events import derived_id
 from thidua.deciding.log_index import Chain, Opened, ServiceState, id_key
 from thidua.deciding.state import touched
+from thidua.log import read_entry
+from thidua.refusals import Code
 from thidua.signing import SigningKey
 lazy from services.backups.verified_log import LogToRestore
-lazy from thidua.contracts import Event
+lazy from thidua.contracts import Event, EventData
 lazy from thidua.contracts.envelope import Envelope
 lazy from thidua.deciding.batch import DecidedBatch
 
@@ -60,6 +64,27 @@ class OfflineJudges:
                 self.recorded.append(entry.event)
                 for subject in touched(entry.event):
                     self._set_alarms(subject.rpartition("/")[0], to_ms(entry.event.rx))
+
+    def record_as_root(
+        self, root: SigningKey, subject: str, data: EventData, purpose: str, at_ms: int
+    ) -> bool:
+        """
+        Append an event of the *root* key if the judge accepts it, and return whether it is in force.
+
+        Its ID is derived from *purpose*.
+        """
+        log = self._log
+        rx_ms = max(at_ms, log.kept.clock["units"])
+        event_id = str(derived_id(f"{log.origin}\0{purpose}"))
+        arrival = Arrival.of(log.sign_as_root(root, subject, data, event_id, rx_ms), rx_ms)
+        if arrival is None:
+            return False
+        batch = self.decide("units", arrival.read, arrival.envelope)
+        for entry in batch.entries:
+            if refusal := read_entry(1, entry.new.raw).refused:
+                return bool(refusal["code"] == Code.ALREADY_DONE)
+        self.append(batch)
+        return bool(batch.entries)
 
     def wake(self, limits: Mapping[str, int], last_position: float) -> None:
         """

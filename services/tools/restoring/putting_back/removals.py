@@ -4,14 +4,10 @@ from dataclasses import dataclass, field
 from typing import Final
 lazy from collections.abc import Mapping
 
-from services.tools.restoring.putting_back.arrivals import Arrival
 from services.tools.restoring.putting_back.history import Obstacle
 from services.tools.restoring.putting_back.offline_judges import OfflineJudges
 from thidua.contracts import units as u
 from thidua.contracts.recording import RecordingEnded
-from thidua.deciding.derived_events import derived_id
-from thidua.log import read_entry
-from thidua.refusals import Code
 lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.restoring.putting_back.history import PutBack
 lazy from thidua.contracts import Event, EventData
@@ -56,7 +52,7 @@ def repeat_removals(
         # What the operator has cut off may be a thief's.
         if obstacle is Obstacle.STOP or data is None or judges is None or root is None:
             removals.undone.append(event)
-        elif _repeat(log, judges, root, event, data, now_ms):
+        elif judges.record_as_root(root, event.subject, data, f"repeated\0{event.hash}", now_ms):
             removals.repeated.append(event)
         else:
             removals.undone.append(event)
@@ -73,25 +69,3 @@ def _for_this_log(data: EventData, result: PutBack) -> EventData | None:
             return None if position is None else data.model_copy(update={"position": position})
         case _:
             return data
-
-
-def _repeat(
-    log: LogToRestore,
-    judges: OfflineJudges,
-    root: SigningKey,
-    event: Event,
-    data: EventData,
-    now_ms: int,
-) -> bool:
-    """Add a removal by the root key if the judge accepts it. Return whether the removal is in force."""
-    rx_ms = max(now_ms, log.kept.clock["units"])
-    event_id = str(derived_id(f"{log.origin}\0repeated\0{event.hash}"))
-    arrival = Arrival.of(log.sign_as_root(root, event.subject, data, event_id, rx_ms), rx_ms)
-    if arrival is None:
-        return False
-    batch = judges.decide("units", arrival.read, arrival.envelope)
-    for entry in batch.entries:
-        if refusal := read_entry(1, entry.new.raw).refused:
-            return bool(refusal["code"] == Code.ALREADY_DONE)
-    judges.append(batch)
-    return bool(batch.entries)

@@ -13,7 +13,7 @@ from tests.tools.restoring.putting_back.lost_log import events_in, files_of, pla
 from thidua.client.receipt_files import sign_arrivals
 from thidua.client.receipts import DOOR_KID, parse_receipt, sign_receipt
 from thidua.clock import from_ms, to_ms
-from thidua.contracts import CONTRACTS
+from thidua.contracts import CONTRACTS, SERVICES
 from thidua.signing import Algorithm, SigningKey
 
 pytestmark = pytest.mark.slow
@@ -177,6 +177,47 @@ def test_a_ranking_is_marked_if_a_gap_could_be_of_an_office_that_the_operator_vo
 
     assert "OR EVENTS OF SLA" in plan
     assert "MAY DIFFER" in next(line for line in plan.splitlines() if "ranking, version" in line)
+
+
+@pytest.fixture(scope="module")
+def amended_after_an_activation(tmp_path_factory):
+    """Provide a log whose operator activates version 13 by a command, after which a unit amends its report."""
+    year = HonestYear(tmp_path_factory.mktemp("version-12"), 12, at("07-01 00:00"))
+    operator = Operator(year, len(year.raw))
+    kept = len(operator.raw)
+    report(operator, "SLA", "07-01 06:00")
+    for service in SERVICES:
+        data = {"service": service, "version": 13, "at_once": True}
+        operator.administer("judge-activated.v2", data, at("07-01 07:00"))
+    report(operator, "LCA", "07-01 08:00")
+    report(operator, "LCA", "08-01 08:00", "Bản sửa")
+    return operator, kept
+
+
+def test_an_activation_without_a_receipt_is_repeated_before_the_events_that_it_decided(
+    amended_after_an_activation, tmp_path
+):
+    operator, kept = amended_after_an_activation
+    lines = files_of(operator.year.founding, operator.raw, ["BVHTTDL"])
+
+    ending = recover(operator.year, operator.raw[:kept], lines, LATER)
+
+    assert events_in(operator.raw, "report-date-kept")
+    *back, _restored = ending.log.added
+    assert back[kept + 4 :] == operator.raw[kept + 4 :]
+    assert back[kept] == operator.raw[kept]
+    assert "activates judge version 13 again" in plan_of(ending)
+    assert not operator.audit(operator.seal(tmp_path, ending.log.added), lines).fails
+
+
+def test_without_the_root_key_no_event_goes_back_under_other_rules(amended_after_an_activation):
+    ending = recover_from(*amended_after_an_activation, ["BVHTTDL"], has_root=False)
+
+    assert ending.result.count == 1
+    assert obstacles(ending) == [
+        ("report-submitted", Obstacle.RULES),
+        ("report-submitted", Obstacle.CHAIN),
+    ]
 
 
 def test_a_stop_among_the_restored_entries_is_refused(year):
