@@ -130,6 +130,15 @@ def open_temporary_engine() -> Engine:
     return engine
 
 
+def drop_all_tables(engine: Engine) -> None:
+    """Drop every table of the database, whichever release has made it."""
+    tables = MetaData()
+    # Reflecting the tables instead would warn of each index on an expression.
+    for name in inspect(engine).get_table_names():
+        Table(name, tables)
+    tables.drop_all(engine)
+
+
 def _require_unicode(connection: Any, _: object) -> None:
     encoding = connection.info.parameter_status("server_encoding")
     if encoding == "SQL_ASCII" and connection.info.encoding == "utf-8":

@@ -4,13 +4,14 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Any, Final
 
-from sqlalchemy import Engine, MetaData
+from sqlalchemy import Engine
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.restores import Restore
 from services.caretaker.health.damage import Damage, NoIntactCopyError
 from services.reporting.engine.database import (
     all_generations,
+    drop_all_tables,
     has_bookkeeping_tables,
     open_engine,
     read_transaction,
@@ -119,7 +120,5 @@ def delete_read_models_beyond(stores: Stores, position: int) -> None:
         return
     set_database_aside(stores, stores.root / READ_MODELS)
     if (engine := _open_read_models(stores)) is not None:
-        tables = MetaData()
-        tables.reflect(engine)
-        tables.drop_all(engine)
+        drop_all_tables(engine)
         engine.dispose()

@@ -6,12 +6,11 @@ from collections.abc import Container, Iterable
 from pathlib import Path
 from typing import Final
 
-from sqlalchemy import MetaData
-
 from services.backups.destination import DISCARDED
 from services.backups.settings import BackupSettings
 from services.common.installation.home_folder import POLICY_FILE, RECORD
 from services.common.installation.retired_secrets import RETIRED_FILE
+from services.reporting.engine.database import drop_all_tables
 from thidua.clock import WallClock
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir
@@ -45,9 +44,7 @@ def _delete_stored_data(
 ) -> None:
     if (engine := settings.open_database()) is not None:
         try:
-            tables = MetaData()
-            tables.reflect(engine)
-            tables.drop_all(engine)
+            drop_all_tables(engine)
         finally:
             engine.dispose()
     for folder in folders:
