@@ -31,6 +31,7 @@ from thidua.client.holds import is_signer_fault
 from thidua.client.outbox import Outbox
 from thidua.client.results import time_waited
 from thidua.language import both, concat
+lazy from thidua.cli.lost_files import note_lost_files
 lazy from thidua.cli.resending import review_resending
 
 app = typer.Typer(
@@ -199,6 +200,8 @@ def flush_outbox(
             give_up=give_up or (),
             review=partial(review_resending, client),
         )
+        if not (flushed.uncompared or flushed.missing_files):
+            note_lost_files(client)
     items = sorted(
         {item.n: item for item in (*flushed.settled, *flushed.unsent, *flushed.lost)}.values(),
         key=lambda i: i.n,

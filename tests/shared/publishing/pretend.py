@@ -65,6 +65,7 @@ class PretendDoor(DoorClient):
         self.inbox: list[str] = []
         self.said: dict[str, dict[str, Any]] = {}
         self.files: set[str] = set()
+        self.tasks: list[dict[str, Any]] = []
         self.calls = 0
         self.latest_checkpoint = None
 

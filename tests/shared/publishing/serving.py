@@ -46,6 +46,8 @@ def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
             query = parse_qs(url.query)
             if url.path in {"/archive/checkpoint", "/v1/evidence"}:
                 return self._respond(404, {})
+            if url.path == "/v1/units/SOA/tasks":
+                return self._respond(200, {"position": 1, "data": door.tasks})
             if url.path == "/v1/status":
                 return self._respond(200, {"origin": ORIGIN, "position": 1})
             if url.path.endswith("/head"):

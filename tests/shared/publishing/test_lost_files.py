@@ -34,3 +34,13 @@ def test_a_program_gets_the_lost_file_with_the_result():
 def test_a_resent_event_whose_files_are_stored_is_complete(restored):
     restored.door.files.add(LOST)
     assert restored.run("outbox", "flush", "--resend", "e-1").code == 0
+
+
+def test_a_flush_names_the_lost_file_of_an_event_that_was_put_back(desk):
+    task = {"event": "evidence-stored", "subject": EVENT["subject"], "title": "Thiếu tệp"}
+    desk.door.tasks = [task | {"event": "report-submitted"}]
+    assert "evidence put" not in desk.run("outbox", "flush").err
+
+    desk.door.tasks.append(task | {"file": {"sha256": LOST, "name": "a.pdf"}})
+
+    assert f"{EVENT['subject']}: {LOST}" in desk.run("outbox", "flush").err

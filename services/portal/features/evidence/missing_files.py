@@ -1,7 +1,7 @@
 """
 The optional tasks that name the files that a restore may have lost.
 
-Publishers resend lost events by themselves, but not the files that those events cite. The log cannot tell
+Lost events are put back or resent, but not the files that those events cite. The log cannot tell
 whether such a file was ever uploaded, or whether a lost entry took it down, so the task states both conditions.
 """
 
