@@ -44,8 +44,13 @@ class StatementFinder:
             *_short_forms(names),
         )
         self._phrases = {_plain_words(phrase) for phrase in phrases}
-        self._places = {_plain_words(name) for name in (*names, *_short_forms(names))}
-        """A province is both a unit and the place at which its papers are issued."""
+        full_names = (name.name_vi.split() for unit in units for name in unit.names)
+        self._places = {
+            _plain_words(" ".join(words[at:]))
+            for words in full_names
+            for at in range(1, len(words))
+        }
+        """A unit's name often ends with the place at which its papers are issued."""
 
     def find_in_blank(self, blank: FilledBlank) -> tuple[str, ...]:
         """Return the sentences with which a blank states a result."""
