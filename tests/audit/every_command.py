@@ -47,7 +47,8 @@ def audit_with_every_command(url, policy_file, folder, read_token_file=None):
         earlier_papers = audit.read_at(get, _earlier_position(get, report.verified.size))
     audit.run("verify", audit.copy, *(f"--paper={paper}" for paper in papers))
     evidence = (f"--evidence={paper}" for paper in earlier_papers)
-    audit.run("report", audit.copy, "--into", audit.new_folder(), *evidence)
+    # A later ranking, class, name or typing error outdates the first ranking's papers.
+    audit.run("report", audit.copy, "--into", audit.new_folder(), *evidence, may_be_old=True)
     if (audit.copy / "log-key").exists():
         audit.run("archive policy", audit.copy)
     untried = reading_commands() - audit.tried
@@ -66,12 +67,14 @@ class _Audit:
     def new_folder(self):
         return next(self._folders)
 
-    def run(self, name, *arguments, expected=0):
+    def run(self, name, *arguments, expected=0, may_be_old=False):
         self.tried.add(name)
         words = [*name.split(), *map(str, arguments), "--fingerprint", self._fingerprint]
         if name != "archive policy":
             words += ["--policy", str(self._policy_file)]
         result = CliRunner().invoke(app if words[0] in OWN else APP, words, catch_exceptions=False)
+        if may_be_old and result.output.startswith("CÓ VĂN BẢN KHÔNG CÒN ĐÚNG VỚI SỔ"):
+            expected = 9
         if result.exit_code != expected:
             self.faults.append(f"{words[:-4]} exits with {result.exit_code}: {result.output[:900]}")
 

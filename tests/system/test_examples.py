@@ -36,7 +36,7 @@ def demo(tmp_path_factory):
 def test_the_demos_grant_does_not_move_the_clock(demo):
     [grant] = demo.feed("access-granted")
     assert grant["data"]["unit"] == "LCA"
-    assert grant["position"] == int(re.search(r"The log has (\d+) entries", demo.printed)[1]) + 1
+    assert grant["position"] == int(re.search(r"replay of all (\d+) entries", demo.printed)[1]) + 1
     with Feed(demo.after("for programs")) as feed:
         times = {event.position: event.recordedtime for event in feed.follow("0", wait=False)}
     earlier = [time for position, time in times.items() if position < grant["position"]]
