@@ -43,7 +43,7 @@ def move(served, target):
     )
     served.kill_all()
     shutil.copytree(served.folder / "keys", target.data / "secrets")
-    succeeded(target.admin("restore", backup, "--reason", "Máy chủ hỏng"))
+    succeeded(target.admin("restore", backup, "--without-receipts", "--reason", "Máy chủ hỏng"))
     target.start()
 
 
