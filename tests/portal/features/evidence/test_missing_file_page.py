@@ -96,7 +96,11 @@ def test_a_file_that_a_restore_lost_is_named_until_its_unit_uploads_it_again(
         served.kill_all()
 
         shutil.copytree(tmp_path / "keys", restored.data / "secrets")
-        succeeded(restored.admin("restore", tmp_path / "backup", "--reason", "Máy chủ hỏng"))
+        succeeded(
+            restored.admin(
+                "restore", tmp_path / "backup", "--without-receipts", "--reason", "Máy chủ hỏng"
+            )
+        )
         restored.start()
         desk = f"{restored.url}/ban-lam-viec/LCA"
         assert httpx.get(f"{desk}/tep-thieu", timeout=PATIENCE).status_code == 401
@@ -166,7 +170,11 @@ def test_the_desk_resends_a_lost_report_only_when_asked(tmp_path, page, errors):
         served.kill_all()
 
         shutil.copytree(tmp_path / "keys", restored.data / "secrets")
-        succeeded(restored.admin("restore", tmp_path / "backup", "--reason", "Máy chủ hỏng"))
+        succeeded(
+            restored.admin(
+                "restore", tmp_path / "backup", "--without-receipts", "--reason", "Máy chủ hỏng"
+            )
+        )
         # The browser keeps its events for one address.
         restored.port = served.port
         restored.start()

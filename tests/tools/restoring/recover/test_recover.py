@@ -440,7 +440,9 @@ def test_a_system_that_went_on_after_an_unfinished_restore_is_not_overwritten(lo
     # Release 0.13.0 started beside this mark.
     mark.write_text(json.dumps({"position": lost.ends[NEWEST] + 1}))
 
-    again = new.admin("restore", new.nas / NEWEST, "--reason", "Chạy lại nhầm")
+    again = new.admin(
+        "restore", new.nas / NEWEST, "--without-receipts", "--reason", "Chạy lại nhầm"
+    )
 
     assert (again.returncode, "is not empty" in again.stderr) == (1, True)
     new.start("--access", "public")
