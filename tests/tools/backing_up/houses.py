@@ -103,7 +103,7 @@ def restored(folder: Path, place: Path, redis_url: str, *options: str) -> Result
         "reason": REASON,
     }
     arguments = [word for name, value in locations.items() for word in (f"--{name}", str(value))]
-    return RUN.invoke(RESTORE, [str(folder), *arguments, *options])
+    return RUN.invoke(RESTORE, [str(folder), "--without-receipts", *arguments, *options])
 
 
 @contextmanager
