@@ -85,7 +85,7 @@ def _on_report_submitted(
 
 @SENT_REPORTS.on(u.ReportDateKept)
 def _on_date_kept(entry: ProjectedEntry, data: u.ReportDateKept, rows: BufferedRows) -> None:
-    if report := _latest_active_report(rows, entry.subject, data.unit, data.kind):
+    if report := current_report(entry, rows, data.unit, data.kind):
         rows.put(sent_reports, **{**report, "rx": format_instant(data.sent_at)})
 
 
@@ -119,7 +119,9 @@ def current_report(entry: ProjectedEntry, rows: BufferedRows, unit: str, kind: s
     """
     Return a unit's latest report that is not withdrawn, as of after the log entry *entry*.
 
-    If the entry itself submits the report, no search is needed.
+    If the entry submits the report, or directly follows that one to keep its date, no search is needed.
     """
-    submitted = rows.get(sent_reports, entry.subject, unit, kind, entry.position)
-    return submitted or _latest_active_report(rows, entry.subject, unit, kind)
+    for position in (entry.position, entry.position - 1):
+        if submitted := rows.get(sent_reports, entry.subject, unit, kind, position):
+            return submitted
+    return _latest_active_report(rows, entry.subject, unit, kind)
