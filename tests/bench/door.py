@@ -143,7 +143,7 @@ def over_http(on: Bench, doors: Sequence[str], load: Sequence[Signed]) -> tuple[
             took = time.perf_counter() - began
         cpu = sum(map(cpu_seconds, processes)) - before
     with on.running("units"):
-        _wait_until_judged(on)
+        wait_until_judged(on)
     return len(load) / took, cpu / len(load) * 1e6
 
 
@@ -258,7 +258,7 @@ def _units(on: Bench) -> list[str]:
     return [code for code, one in publishers if one.source.startswith("/units/")]
 
 
-def _wait_until_judged(on: Bench) -> None:
+def wait_until_judged(on: Bench) -> None:
     """Wait until the units service's inbox is empty."""
     deadline = time.monotonic() + PATIENCE
     with redis.Redis.from_url(on.valkey.url) as client:

@@ -18,9 +18,10 @@ from typing import Final, NamedTuple
 
 import psutil
 import psycopg
+import redis
 from sqlalchemy import make_url
 
-from tests.bench.door import by_publisher, post, requests
+from tests.bench.door import by_publisher, post, requests, wait_until_judged
 from tests.bench.measures import Bench, bench, cpu_seconds
 from tests.bench.peer_stores import (
     Eventsourcing,
@@ -127,21 +128,29 @@ def by_us(on: Bench, load: Sequence[Signed]) -> Took:
         def position() -> int:
             return int(read.execute("SELECT max(position) FROM generation").fetchone()[0])
 
-        until = position() + len(load)
         with ThreadPoolExecutor(len(posts)) as senders:
             before = {name: cpu_seconds(one) for name, one in processes.items()}
             began = time.perf_counter()
             sent = [senders.submit(post, system.url("door"), mine) for mine in posts]
+            for one in sent:
+                one.result()
+            wait_until_judged(on)
+            # A report that replaces another adds a second entry, which keeps its date.
+            until = _last_position(on)
             while position() < until:
                 if time.perf_counter() - began > PATIENCE:
                     raise TimeoutError(on.folder)
                 time.sleep(0.002)
             seconds = time.perf_counter() - began
             spent = {name: cpu_seconds(one) - before[name] for name, one in processes.items()}
-            for one in sent:
-                one.result()
     each = {name: of / len(load) * 1e6 for name, of in spent.items()}
     return Took(len(load) / seconds, sum(each.values()), each)
+
+
+def _last_position(on: Bench) -> int:
+    with redis.Redis.from_url(on.valkey.url) as client:
+        [(stream_id, _)] = client.xrevrange(on.names.log, count=1)
+    return int(stream_id.partition(b"-")[0])
 
 
 def by_peer(
