@@ -91,6 +91,10 @@ def prepare_data_folder(baseline: Baseline, data: Path, scenario: Path) -> Path:
     return data
 
 
+_START_SECONDS: Final = 900
+"""The first start on a log of ten years builds its read models."""
+
+
 @contextmanager
 def serving(
     spawn: Callable[..., subprocess.Popen[bytes]], data: Path, *options: str
@@ -101,7 +105,11 @@ def serving(
             "serve", [*THIDUA, "serve", "--data", str(data), "--port", "0", *options], stdout=file
         )
     try:
-        wait_until(lambda: b"Ctrl-C" in output.read_bytes() or serve.poll(), output.read_text)
+        wait_until(
+            lambda: b"Ctrl-C" in output.read_bytes() or serve.poll(),
+            output.read_text,
+            _START_SECONDS,
+        )
         assert serve.poll() is None, output.read_text()
         yield psutil.Process(serve.pid)
     finally:

@@ -22,16 +22,16 @@ MOST_PAUSE: Final = 0.1
 """The longest pause between polls, in seconds. Polling puts load on the system under test, so long waits back off."""
 
 
-def wait_until[T](look: Callable[[], T], what: What) -> T:
+def wait_until[T](look: Callable[[], T], what: What, patience: float = PATIENCE) -> T:
     """
     Call a function repeatedly until it returns a truthy value, and return that value.
 
     Raise ``AssertionError`` on timeout.
     """
-    deadline, pause = time.monotonic() + PATIENCE, PAUSE
+    deadline, pause = time.monotonic() + patience, PAUSE
     while not (result := look()):
         if time.monotonic() > deadline:
-            raise AssertionError(_timeout_message(what))
+            raise AssertionError(_timeout_message(what, patience))
         time.sleep(pause)
         pause = min(1.2 * pause, MOST_PAUSE)
     return result
@@ -69,5 +69,5 @@ async def _await_if_needed[T](value: Awaitable[T] | T) -> T:
     return await value if isinstance(value, Awaitable) else value
 
 
-def _timeout_message(what: What) -> str:
-    return f"did not come within {PATIENCE:.0f} s: {what if isinstance(what, str) else what()}"
+def _timeout_message(what: What, patience: float = PATIENCE) -> str:
+    return f"did not come within {patience:.0f} s: {what if isinstance(what, str) else what()}"
