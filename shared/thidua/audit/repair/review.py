@@ -87,7 +87,8 @@ class RepairReview:
         for event in self._find_delayed_events():
             logged = returned.get(event.hash, self._tail.by_hash[event.hash])
             concerns.add_delay(event, logged, outcome.last_days.get(event.hash))
-        back = {one.hash for one in returned.values() if one.refusal is None}
+        # A resent event is signed anew, so its entry has another hash.
+        back = {name for name, one in returned.items() if one.refusal is None}
         are_back = all(lost.hash in back for lost in self._lost)
         found = concerns.finish(outcome.gaps, silent)
         return self._report(outcome, obstacle, found, are_back=are_back)
