@@ -22,6 +22,6 @@ def is_judge_kept(home: Path) -> bool:
 def keep_judge(home: Path) -> None:
     path = home / DECLINED_FILE
     write_whole(path, f"{NEWEST}\n".encode())
-    copy_owner(home, path)
-    # The caretaker runs as another user than the operator's container.
+    # The caretaker runs as another user than the operator's container, which may change only its own files' modes.
     path.chmod(0o644)
+    copy_owner(home, path)
