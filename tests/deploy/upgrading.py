@@ -51,7 +51,8 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str, is_practice: bool
     with steps.step("the manual: and back") as notes:
         before = clone.entries()
         if re.search(r"read models .* unchanged", report):
-            back = re.sub(r".*# only if the read models changed\n", "", back)
+            # The manual says to continue if there is nothing to undo.
+            back = back.replace("deploy/admin upgrade --back\n", "")
             notes.append("the read models were unchanged")
         if not clone.run(f"git ls-tree {release} deploy/places"):
             back = back.replace("make down\n", "make down\ndeploy/admin move-data --back\n")
