@@ -186,7 +186,15 @@ def _install(folder: DataFolder, scenario: Scenario, bucket_url: str) -> Publish
     archive.start()
     archive.seal(entries)
     archive.stop()
-    run_as_operator(folder.path, "log", "restore", str(folder.archive_dir), "--reason", "benchmark")
+    run_as_operator(
+        folder.path,
+        "log",
+        "restore",
+        str(folder.archive_dir),
+        "--without-receipts",
+        "--reason",
+        "benchmark",
+    )
     (folder.secrets_dir / "backup_bucket_url").write_text(bucket_url, encoding="utf-8")
     return Publisher(origin, f"/authorities/{AUTHORITY}", founding.root_kid, founding.root)
 

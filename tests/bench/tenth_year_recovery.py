@@ -38,4 +38,12 @@ def _install(data: DataFolder, keys: Path, sealed: Path) -> None:
     write_genesis_record(
         data.keys_dir, opened.origin, len(genesis), opened.root_kid, opened.root_spki
     )
-    run_as_operator(data.path, "log", "restore", str(data.archive_dir), "--reason", "benchmark")
+    run_as_operator(
+        data.path,
+        "log",
+        "restore",
+        str(data.archive_dir),
+        "--without-receipts",
+        "--reason",
+        "benchmark",
+    )

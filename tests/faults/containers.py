@@ -232,7 +232,7 @@ class Containers:
         # fork.
         root = self.stack.folder / "secrets" / "founding" / "keys" / "root.pem"
         away = root.rename(root.with_suffix(".away"))
-        self.stack.operator("log", "restore", "/archive", "--reason", why)
+        self.stack.operator("log", "restore", "/archive", "--without-receipts", "--reason", why)
         away.rename(root)
         self.stack.compose("rm", "--stop", "--force", "postgres")
         for path in self.disk("postgres").iterdir():

@@ -16,9 +16,11 @@ from services.tools.installation.key_files.root_key import RootKey
 from services.tools.installation.stores import Stores
 from services.tools.log_access import print_result, run_with_log
 from services.tools.options import HOME, Archive, Home, PolicyFile, RedisUrl
-from services.tools.restoring.repair.lost_entries import delete_read_models_beyond
+from services.tools.restoring.options import WithoutReceipts
+from services.tools.restoring.repair.loss import Loss
 from services.tools.restoring.steps.clear_alarm import clear_archive_alarm
 from services.tools.restoring.steps.refilling import restore_archived_log
+from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
 from thidua.clock import WallClock, format_ms
 from thidua.file_presence import exists
@@ -31,7 +33,7 @@ from thidua_server.redis_log.redis_log import RedisLog
     Khôi phục sổ từ kho lưu vào Redis trống.
 
     Toàn bộ kho lưu được kiểm tra trước. Nếu có điểm chốt, các mục sau đó được đọc từ điểm chốt và không mất
-    gì. Sổ mở lại để ghi sau khi được so với kho lưu.
+    gì. Nếu không, sổ chính thức sẽ chờ biên nhận của các cơ quan, như sau lệnh recover.
     """
 )
 def restore_log(
@@ -48,23 +50,21 @@ def restore_log(
     policy: PolicyFile = None,
     home: Home = HOME,
     root_key: RootKey = None,
+    *,
+    without_receipts: WithoutReceipts = False,
 ) -> None:
     """
     Restore the log from its archive into an empty Redis.
 
     The whole archive is verified first. With a commit point, the later entries are read from there, and
-    nothing is lost. The log opens for writing once reporting has compared it with the archive.
+    nothing is lost. Without one, a real log then awaits the offices' receipts, as after recover.
     """
     stores = Stores.from_environment(os.environ)  # noqa: TID251 - this is the composition root
-
-    def give_up_after(position: int) -> None:
-        # The installation's read models do not follow another Redis.
-        if redis_url is None or (exists(stores.redis_url_file) and redis_url == stores.redis_url):
-            delete_read_models_beyond(stores, position)
-
-    restore_archived_log(
-        archive, reason, redis_url, home, give_up_after, policy=policy, root_key=root_key
-    )
+    with exit_on_error():
+        # The installation's read models and its start do not follow another Redis.
+        is_own = exists(stores.redis_url_file) and redis_url in {None, stores.redis_url}
+        loss = Loss(stores if is_own else None, validate_reason(reason), without_receipts)
+    restore_archived_log(archive, redis_url, home, loss, policy=policy, root_key=root_key)
 
 
 @command_help(

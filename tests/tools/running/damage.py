@@ -107,6 +107,7 @@ class Original:
             if arguments[0] == "recover":
                 arguments.append("--without-receipts")
             succeeded(thidua(*arguments, typed="y\ny\n"))
+            served.give_up_awaited_entries()
             served.start()
         entries = _record_and_seal(served, root_publisher(self))
         assert entries[: len(self.entries)] == self.entries

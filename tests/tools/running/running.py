@@ -12,6 +12,7 @@ import httpx
 import psutil
 
 from services.archive.store import SealedLog
+from services.common.installation.recovery_mark import RecoveryMark
 from tests.support.waiting import PATIENCE, wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
@@ -125,6 +126,11 @@ class Served:
 
     def admin(self, *arguments):
         return thidua("admin", "--data", self.data, *arguments)
+
+    def give_up_awaited_entries(self):
+        """End the wait for receipts, if a repair has begun one."""
+        if (mark := RecoveryMark.read(self.data / "archive")) and mark.awaits_receipts:
+            succeeded(thidua("recover", "--without-receipts", "--yes", "--data", self.data))
 
     def wait_until_verifiable(self, position):
         """Return the archive once it has the entry at *position*, and published figures for V15 to check."""

@@ -97,6 +97,7 @@ def repair(served, sealed):
             ["/bin/sh", "-ec", script], capture_output=True, text=True, check=False, **options
         )
     )
+    served.give_up_awaited_entries()
     served.start()
     assert status(served)["gate"] == "open"
     assert [entry(served.url, position + 1) for position in range(len(sealed))] == sealed

@@ -204,7 +204,11 @@ def test_a_system_is_recoverable_after_its_clock_is_corrected(tmp_path):
         log.salary(wrong)
         archive = log.sealed().folder.parent.rename(served.data / "archive")
         (served.data / "settings.env").write_text("THIDUA_ACCESS=public\n")
-        succeeded(served.admin("log", "restore", archive, "--reason", "Dựng lại Redis"))
+        succeeded(
+            served.admin(
+                "log", "restore", archive, "--without-receipts", "--reason", "Dựng lại Redis"
+            )
+        )
         served.start()
         assert arrives_ahead(served)
         succeeded(served.admin("log", "correct-clock", "Pin của máy chủ hỏng", "--yes"))

@@ -106,7 +106,9 @@ def test_the_other_commands_work_after_a_repair_and_the_loss_of_redis(rotated, t
     (keys(rotated) / "units.pem").write_bytes(b"")
     with_passphrase(rotated, "repair", "--keys", rotated.folder / "usb")
     shutil.rmtree(rotated.data / "redis")
-    restored = succeeded(rotated.admin("log", "restore", rotated.data / "archive", *REASON))
+    restored = succeeded(
+        rotated.admin("log", "restore", rotated.data / "archive", "--without-receipts", *REASON)
+    )
     assert json.loads(restored)["announced"]
     rotated.start()
     owner = ("--kid", f"{AUTHORITY}/2", "--owner", SOURCE, "--origin", ORIGIN)

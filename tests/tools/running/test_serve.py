@@ -251,7 +251,11 @@ def test_a_lost_log_is_not_initialised_again_and_comes_back_from_the_archive(ser
 
     refused = thidua("serve", "--data", served.data, "--port", "0")
     assert (refused.returncode, "restore it" in refused.stderr) == (1, True)
-    succeeded(served.admin("log", "restore", served.data / "archive", "--reason", "Mất ổ đĩa"))
+    succeeded(
+        served.admin(
+            "log", "restore", served.data / "archive", "--without-receipts", "--reason", "Mất ổ đĩa"
+        )
+    )
     served.start()
     assert entry(served.url, position) == recorded
 

@@ -9,6 +9,8 @@ from typing import Final, Literal, Self
 from pydantic import BaseModel, ValidationError
 
 from services.common.installation.suggestions import FOLDER, with_commands
+from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE
+from thidua.atomic_files import write_whole
 from thidua.language import both, concat
 lazy from services.tools.installation.protocol import Installation
 
@@ -55,6 +57,11 @@ class Outcome(BaseModel):
             return None
         except ValidationError:
             return cls(since="?", stage="restoring")
+
+    def write(self, path: Path) -> None:
+        write_whole(path, self.model_dump_json().encode())
+        # Under Compose, another user's start reads it.
+        path.chmod(PUBLIC_FILE_MODE)
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,12 +37,11 @@ from services.tools.restoring.recover.rehearsal_stores import temporary_stores
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.recover.surroundings import survey
 from services.tools.restoring.steps.backup_restore import format_contents, run_restore
-from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, chown_to_folder_owner
+from services.tools.restoring.steps.restore_files import chown_to_folder_owner
 from services.tools.restoring.steps.restored_access import is_known_to_be_closed
 from services.tools.restoring.steps.unfinished_restore import unfinished_position
 from services.vault.restore import restore_vault
 from services.vault.store import VaultInUseError
-from thidua.atomic_files import write_whole
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, ThiduaError
 from thidua.file_presence import exists
@@ -248,10 +247,7 @@ class Recovery:
 
     def _mark(self, outcome: Outcome, **changes: object) -> Outcome:
         outcome = outcome.model_copy(update=changes)
-        path = self.site.archive / RECOVERY_MARK
-        write_whole(path, outcome.model_dump_json().encode())
-        # Under Compose, another user's start reads it.
-        path.chmod(PUBLIC_FILE_MODE)
+        outcome.write(self.site.archive / RECOVERY_MARK)
         return outcome
 
 

@@ -13,6 +13,7 @@ import typer
 from services.caretaker.health.damage import damage_folders
 from services.common.installation.exits import exit_on_error
 from services.common.installation.reaching import reach
+from services.common.installation.recovery_mark import RecoveryMark
 from services.tools.backing_up.encrypted_keys import open_keys_copy
 from services.tools.installation.redis_files import check_redis_files
 from services.tools.installation.repairing import Check
@@ -111,7 +112,15 @@ def repair(
                 damage.repair()
                 if damage.loss:
                     echo(concat("  ", both("Đã mất", "lost"), ": ", damage.loss))
-    if not before_redis:
+    if before_redis:
+        return
+    if (mark := RecoveryMark.read(stores.archive.folder)) and mark.awaits_receipts:
+        echo(
+            both(
+                "Hãy khởi động hệ thống để hiện thông báo.", "Start the system to show the notice."
+            )
+        )
+    else:
         echo(both("Xong; hãy khởi động hệ thống.", "Done; start the system."))
 
 

@@ -4,28 +4,18 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Any, Final
 
-from sqlalchemy import Engine
-from sqlalchemy.exc import SQLAlchemyError
-
 from services.archive.restores import Restore
 from services.caretaker.health.damage import Damage, NoIntactCopyError
-from services.reporting.engine.database import (
-    all_generations,
-    drop_all_tables,
-    has_bookkeeping_tables,
-    open_engine,
-    read_transaction,
-    sqlite_url,
-)
+from services.common.installation.founding_record import GenesisRecord
 from services.tools.installation.redis_files import REDIS_LOSS
 from services.tools.restoring.repair.archive_files import (
     SIGNATURES_LOSS,
     newest_checkpoint,
     rebuild_tree,
 )
-from services.tools.restoring.repair.databases import READ_MODELS, set_database_aside
+from services.tools.restoring.repair.loss import Loss
+from services.tools.restoring.repair.read_models import projected_position
 from services.tools.restoring.steps.refilling import restore_archived_log
-from thidua.file_presence import exists
 from thidua.language import both
 lazy from services.tools.installation.stores import Stores
 
@@ -52,15 +42,16 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
         return
 
     def repair() -> None:
-        give_up_after = partial(delete_read_models_beyond, stores)
+        loss = Loss(stores, reason)
         if tail < sealed:
-            restore_archived_log(
-                stores.archive.folder, reason, stores.redis_url, stores.home, give_up_after
-            )
-        else:
-            marker: Any = Restore(tail, reason).marker()
-            stores.ask_redis(lambda log: log.client.hset(log.names.meta, mapping=marker))
-            give_up_after(tail)
+            restore_archived_log(stores.archive.folder, stores.redis_url, stores.home, loss)
+            return
+        origin = GenesisRecord.read(stores.home).origin
+        marker: Any = Restore(tail, reason).marker()
+        stores.ask_redis(lambda log: log.client.hset(log.names.meta, mapping=marker))
+        loss.give_up_after(origin, tail)
+        if loss.awaits_receipts(origin):
+            loss.await_receipts(origin)
 
     fault = both(
         f"Redis chỉ còn {tail} trong {known} mục, đã niêm phong {sealed}; cần khôi phục",
@@ -86,39 +77,3 @@ def restore_lost_archive(stores: Stores) -> None:
     if checkpoint:
         rebuild_tree(stores)
     stores.ask_redis(lambda log: log.client.hset(log.names.followed, "archive", str(size)))
-
-
-def _open_read_models(stores: Stores) -> Engine | None:
-    if exists(stores.root / READ_MODELS):
-        return open_engine(sqlite_url(stores.root / READ_MODELS))
-    url_file = stores.home.parent / "database_url"
-    if stores.installation.is_compose and exists(url_file):
-        return open_engine(url_file.read_text(encoding="utf-8").strip())
-    return None
-
-
-def projected_position(stores: Stores) -> int:
-    """Return how far the read models have followed the log, or 0 if they cannot be read."""
-    engine = _open_read_models(stores)
-    if engine is None:
-        return 0
-    try:
-        if not has_bookkeeping_tables(engine):
-            return 0
-        with read_transaction(engine) as connection:
-            return max((item.position for item in all_generations(connection)), default=0)
-    except SQLAlchemyError:
-        # The write gate stays closed until the database answers, and then makes the same comparison.
-        return 0
-    finally:
-        engine.dispose()
-
-
-def delete_read_models_beyond(stores: Stores, position: int) -> None:
-    """Delete the read models if they have followed the log beyond *position*."""
-    if projected_position(stores) <= position:
-        return
-    set_database_aside(stores, stores.root / READ_MODELS)
-    if (engine := _open_read_models(stores)) is not None:
-        drop_all_tables(engine)
-        engine.dispose()

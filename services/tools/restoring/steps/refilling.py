@@ -5,6 +5,7 @@ import sys
 from collections import deque
 from collections.abc import Callable
 from contextlib import redirect_stdout
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -21,13 +22,14 @@ from services.tools.restoring.steps.committed_log import (
     fill_redis,
     read_committed_entries,
 )
-from services.tools.restoring.steps.restore_log import inspect_redis, restore, validate_reason
+from services.tools.restoring.steps.restore_log import inspect_redis, restore
 from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.language import both
 from thidua.signing import SigningKey
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.commit_point import CommitPoint
+lazy from services.tools.restoring.repair.loss import Loss
 
 
 def refill_redis(
@@ -111,22 +113,25 @@ def _restore_from_commit_point(
 
 def restore_archived_log(
     archive: Path,
-    reason: str,
     redis_url: str | None,
     home: Path,
-    give_up_after: Callable[[int], None],
+    loss: Loss,
     *,
     policy: Path | None = None,
     root_key: Path | None = None,
 ) -> None:
     """Verify *archive*, write the entries that Redis lacks, and print the result. Exit with a message if that fails."""
     with exit_on_error():
-        reason = validate_reason(reason)
         restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
-        with open_root_key(home, root_key) as path:
-            key = restoration.load_root_key(path)
+        origin = restoration.origin
+        key = None
+        # Otherwise the record of the restore follows the entries that are put back.
+        if not loss.awaits_receipts(origin):
+            with open_root_key(home, root_key) as path:
+                key = restoration.load_root_key(path)
+        give_up_after = partial(loss.give_up_after, origin)
         result, has_commit_point = refill_redis(
-            restoration, archive, reason, key, home, redis_url, give_up_after
+            restoration, archive, loss.reason, key, home, redis_url, give_up_after
         )
     print_result(
         result,
@@ -137,6 +142,9 @@ def restore_archived_log(
     )
     if not result["written"]:
         echo(both("Sổ đã đủ, không ghi gì.", "The log is complete, nothing was written."), err=True)
+    elif not has_commit_point and loss.awaits_receipts(origin):
+        with exit_on_error():
+            loss.await_receipts(origin)
     elif not has_commit_point and not result["announced"]:
         echo(
             both(

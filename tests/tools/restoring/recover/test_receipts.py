@@ -74,13 +74,17 @@ def lost(request, tmp_path_factory):
     return SimpleNamespace(folder=folder, clerk=clerk, kept=kept, entries=entries)
 
 
+def collect_receipts(lost, folder):
+    shutil.copytree(lost.folder / "outbox", folder / "outbox")
+    (folder / "receipts").mkdir()
+    identity = ("--origin", ORIGIN, "--source", lost.clerk.source, "--outbox", folder / "outbox")
+    saved = succeeded(thidua("outbox", "receipts", *identity))
+    (folder / "receipts" / "bien-nhan.jws").write_text(saved)
+
+
 @pytest.fixture
 def new(lost, tmp_path):
-    shutil.copytree(lost.folder / "outbox", tmp_path / "outbox")
-    (tmp_path / "receipts").mkdir()
-    identity = ("--origin", ORIGIN, "--source", lost.clerk.source, "--outbox", tmp_path / "outbox")
-    saved = succeeded(thidua("outbox", "receipts", *identity))
-    (tmp_path / "receipts" / "bien-nhan.jws").write_text(saved)
+    collect_receipts(lost, tmp_path)
     with TemporaryDirectory(dir="/dev/shm") as other_disk, Served(tmp_path) as served:
         nas = shutil.copytree(lost.folder / "left", Path(other_disk, "nas"))
         served.keys = lost.folder / "keys"
@@ -128,6 +132,35 @@ def test_only_a_notice_is_served_until_the_entries_are_back_with_their_first_tim
     new.kill_all()
     late = recover(new, *receipts, "--yes")
     assert (late.returncode, "No recovery awaits receipts" in late.stderr) == (1, True)
+
+
+@pytest.mark.parametrize("lost", ["backup"], indirect=True)
+@pytest.mark.parametrize(
+    "command", [pytest.param("log restore", marks=pytest.mark.extended), "repair"]
+)
+def test_a_refilled_redis_awaits_receipts_too(lost, tmp_path, command):
+    collect_receipts(lost, tmp_path)
+    with Served(tmp_path) as served:
+        shutil.copytree(lost.folder / "data", served.data)
+        for part in ("redis", "archive", "backups"):
+            shutil.rmtree(served.data / part, ignore_errors=True)
+        archive = served.data / "archive"
+        shutil.copytree(lost.folder / "left" / "backup" / "archive", archive / "archive")
+        named = [archive] if command == "log restore" else []
+
+        refilled = served.admin(*command.split(), *named, "--reason", "Redis bị hỏng")
+
+        succeeded(refilled)
+        assert "recover --receipts FOLDER" in refilled.stderr
+        served.launch()
+        wait_until(lambda: "--receipts FOLDER" in served.output(), served.output)
+        assert httpx.get(served.url).status_code == 503
+        receipts = ("--receipts", tmp_path / "receipts")
+        succeeded(thidua("recover", *receipts, "--yes", "--data", served.data))
+        wait_until(lambda: "Ctrl-C" in served.output(), served.output)
+        assert {at: entry(served.url, at) for at in lost.entries} == lost.entries
+        restored = recorded_event(read_entry(lost.kept + 3, entry(served.url, lost.kept + 3))).data
+        assert (restored.position, restored.reason) == (lost.kept, "Redis bị hỏng")
 
 
 @pytest.mark.extended

@@ -322,7 +322,10 @@ def test_read_models_that_are_ahead_are_named_as_a_loss_and_keep_no_restored_log
 
     copy = new.nas / NEWEST / "archive"
     root_key = ("--root-key", new.keys)
-    succeeded(new.admin("log", "restore", copy, "--reason", "Mất ổ đĩa", *root_key))
+    restore = ("log", "restore", copy, "--reason", "Mất ổ đĩa", *root_key)
+    refused = new.admin(*restore)
+    assert (refused.returncode, "use the command recover first" in refused.stderr) == (1, True)
+    succeeded(new.admin(*restore, "--without-receipts"))
     new.start("--access", "public")
     assert record_new_unit(new.url, lost.authority) == lost.ends[NEWEST] + 2
 
