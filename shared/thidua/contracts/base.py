@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from enum import StrEnum
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal
 
 from pydantic import (
     AfterValidator,
@@ -71,7 +71,8 @@ Kid = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9._/-]{1,64}$")]
 Source = Annotated[
     str, StringConstraints(pattern=r"^/(units|authorities|services)/[A-Za-z0-9-]{2,16}$")
 ]
-Year = Annotated[int, Field(ge=1990, le=2200)]
+FIRST_YEAR: Final = 1990
+Year = Annotated[int, Field(ge=FIRST_YEAR, le=2200)]
 Day = date
 """Alias of ``date``, for annotations in classes that have a field named ``date``."""
 

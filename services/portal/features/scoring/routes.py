@@ -14,6 +14,7 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, Site, require_version
 from services.portal.features.scoring.exemption_checks import check_exemptions, exemption_sentence
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
+from services.portal.features.scoring.membership_checks import check_ranked_years
 from services.portal.features.scoring.protest_checks import check_protests
 from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.engine.snapshot import ReadSnapshot
@@ -131,5 +132,8 @@ def _was_consolidated_again(read: ReadSnapshot, ranking: Ranking) -> bool:
 
 
 FEATURE: Final = Feature(
-    Path(__file__).parent, api=[_api], pages=[_pages], checks=[check_exemptions, check_protests]
+    Path(__file__).parent,
+    api=[_api],
+    pages=[_pages],
+    checks=[check_exemptions, check_protests, check_ranked_years],
 )

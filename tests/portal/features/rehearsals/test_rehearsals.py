@@ -57,6 +57,20 @@ def test_it_gives_the_ranking_and_the_reviews_questions_and_changes_nothing(sand
     ]
 
 
+@pytest.mark.parametrize(
+    ("last_day", "questions"), [(date(2026, 12, 31), 1), (date(2028, 1, 9), 0)]
+)
+def test_a_leaving_date_that_outdates_a_ranking_is_asked_about(sandbox, last_day, questions):
+    assert all(sandbox.client("AA").publish(*step) for step in scoring(sandbox))
+    authority, cluster, _ = sandbox.year.split("/")
+    leaving = events.MembershipEnded(cluster=cluster, unit="EE", last_day=last_day, basis="QĐ 5")
+
+    rehearsal = sandbox.authority.rehearse([(leaving, authority)])
+
+    assert rehearsal
+    assert sum("ranking outdated" in text for text in rehearsal.questions) == questions
+
+
 def test_a_refused_event_has_no_effect_on_the_later_ones(sandbox):
     steps = [(agreed("AA", 76), sandbox.year), *scoring(sandbox)[1:]]
 
