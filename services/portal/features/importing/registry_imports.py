@@ -173,8 +173,8 @@ def _preview_units(context: ImportContext, account: Account) -> Preview:
             display_date(_start_date(context, reading)),
             "day",
             Word(
-                "Đơn vị chỉ được xét từ ngày này. Muốn nhập cả năm trước thì lấy ngày đầu năm trước.",
-                "Units take part from this day. To enter last year too, use its first day.",
+                "Đơn vị chỉ được xét từ ngày này. Muốn nhập kết quả các năm trước thì lấy ngày đầu của năm sớm nhất. Đơn vị đã có trong sổ giữ ngày cũ.",
+                "Units take part from this day. To enter earlier years, use the first day of the earliest. Registered units keep their dates.",
             ),
         ),
     ]

@@ -680,6 +680,8 @@ class _Column:
                 if self._number(item) != self._maxima.get(item, item.points or _ZERO) - values[item]
             ]
         if not counted:
+            if kind == "bonus":
+                self._put_no_bonus([cells[item] for item in values if cells[item].text])
             return
         points, first = sum((values[item] for item in counted), _ZERO), cells[counted[0]]
         if kind == "minus":
@@ -760,6 +762,11 @@ class _Column:
                     f"“{name}” is not an item of the scoring table, so it is added to the general bonus or minus row.",
                 )
         return found, others
+
+    def _put_no_bonus(self, zeros: Sequence[Cell]) -> None:
+        """Enter a written 0, which turns a claim down. A blank column leaves the claim unanswered."""
+        if zeros and self._side == AGREED:
+            self._scores.entries.setdefault(self._key(BONUS), Entry(_ZERO, zeros[-1]))
 
     def _put_extra(self, kind: str, entry: Entry, rest: Decimal, reasons: list[str]) -> None:
         """Count bonus or minus points in the total, and enter the *rest* that is no item of the table."""

@@ -309,6 +309,15 @@ def _table_figures(year: YearEditor, table: ScoringTableV5) -> list[tuple[Word, 
 
 
 def _preview_scores(year: YearEditor, account: Account) -> Preview:
+    if not year.members:
+        # Otherwise each unit's columns would be a question.
+        account.ask(
+            Problem(
+                "Cụm không có thành viên nào trong năm này. Hãy thêm thành viên, hoặc đính chính ngày bắt đầu của cụm, của các đơn vị và ngày tham gia cụm ở trang Sửa sai sót.",
+                "The cluster has no members in this year. Add them, or correct the first days of the cluster, its units and their memberships under Corrections.",
+            )
+        )
+        return _NOTHING
     code = year.request.code
     # Whoever may enter other units' scores must say whose a nameless sheet is.
     is_alone = code in year.members and all(

@@ -85,6 +85,26 @@ async def test_a_consolidated_sheet_gives_a_new_year_its_table_and_its_own_ranki
     assert bonus["reason"] == "Mô hình mới"
 
 
+@pytest.mark.parametrize(("total", "answer"), [("0", "0"), ("", None)])
+async def test_a_written_zero_in_a_bonus_column_turns_the_claim_down(office, total, answer):
+    sheet = f"""
+    TT | Nội dung | Điểm chuẩn | Đơn vị AA | < | < | <
+     | | | Tự chấm | Điểm thưởng tự chấm | Cụm chấm | Điểm thưởng cụm chấm
+    1 | Kế hoạch | 60 | 58 | 2 | 55 |
+    2 | Báo cáo | 30 | 30 | | 30 |
+     | Tổng cộng | 90 | 88 | 2 | 85 | {total}"""
+    _, changes = await import_into(office, "diem", xlsx(rows_of(sheet)))
+    assert changes["tu-cham/AA/thuong-nhap-thay"] == "2"
+    assert changes.get("cum-cham/AA/thuong-nhap-thay") == answer
+
+
+async def test_scores_for_a_year_without_members_name_that_cause(office):
+    path = f"/ban-lam-viec/{office.code}/nhap/diem/{CYCLE.rpartition('/')[0]}/2001"
+    text, changes = await upload(office.client, path, xlsx(rows_of(CONSOLIDATED)))
+    assert (changes, "không có thành viên nào" in text) == (None, True)
+    assert "Chưa rõ cột" not in text
+
+
 async def test_scores_follow_a_table_that_is_only_in_the_draft(office):
     table = docx(rows_of("TT | Nội dung | Điểm\n1 | Kế hoạch | 60\n2 | Báo cáo | 30"))
     _, changes = await import_into(office, "bang-diem", table, {"tieu-chi/1/ten": "Cũ"})
