@@ -272,10 +272,16 @@ class AgreedScores:
         self._scores = {line.criterion: line for line in old.data.scores} if old else {}
         is_allowed = old is not None or bool(year.regulation and year.regulation.agreed_scores)
         lock = year.lock_reason(OFFICER, old)
+        is_officer = not lock
         if not (is_allowed or self.counted):
             lock = lock or t(
-                "Quy chế yêu cầu chấm chéo. Hãy ghi biên bản chấm chéo ở thẻ Tiến độ, hoặc cho phép ghi thẳng điểm ở thẻ Quy chế.",
-                "The regulation requires a cross-check. Record it on the Progress tab, or allow agreed scores on the Rules tab.",
+                "Quy chế yêu cầu chấm chéo. Hãy lập kế hoạch rồi ghi biên bản chấm chéo ở thẻ Tiến độ. Chỉ cơ quan chủ trì mới cho phép ghi thẳng điểm được, ở thẻ Quy chế.",
+                "The regulation requires a cross-check. Plan it and record it on the Progress tab. Only the authority can allow agreed scores, on the Rules tab.",
+            )
+        elif not (is_allowed or units.published_ranking(year.request.ledger.units, year.cycle)):
+            lock = lock or t(
+                "Điểm này lấy từ biên bản chấm chéo; đoàn chấm đính chính biên bản đó ở mục Sửa sai sót.",
+                "The cross-check set this; its team corrects that record on the corrections page.",
             )
         decided = t(
             "Điểm này do trả lời kiến nghị hoặc thẩm định quyết định; hãy đính chính nội dung đó ở mục Sửa sai sót.",
@@ -296,7 +302,7 @@ class AgreedScores:
                 "number",
                 label_of(code),
                 score and (score.value if is_measured(line) else score.points),
-                lock or (decided if ground in _LATER_DECISIONS else ""),
+                decided if ground in _LATER_DECISIONS and is_officer else lock,
                 recorded_item=old,
                 is_required=is_correction or code not in self._scores,
             )

@@ -1,7 +1,10 @@
 """Agreed scores, claims and computed points in the generated forms, on pages, in JSON and in documents."""
 
+import re
+
 from tests.portal.features.scoring.story_desk import YEAR, form_path, page, visitor_of
 from tests.portal.support.html import Page
+from tests.portal.support.open_desk import stopped_before
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept
@@ -92,3 +95,12 @@ async def test_under_judge_3_the_forms_publish_the_versions_that_it_accepts(tmp_
             form = await page(client, path)
             assert 'name="scoring/rounding"' in form
             assert "scoring/capped" not in form
+
+
+async def test_before_a_ranking_a_cross_checked_score_is_locked_and_names_its_correction(tmp_path):
+    desk = stopped_before(tmp_path, lambda line: "scoring-closed" in line.type)
+    async with desk.visitor() as client:
+        tab = await page(client, f"/ban-lam-viec/LCH/nam/{year.CYCLE}/diem")
+
+    assert "Điểm này lấy từ biên bản chấm chéo" in tab
+    assert not re.search(r'<input name="cum-cham/SLA/(?!thuong|tru)', tab)
