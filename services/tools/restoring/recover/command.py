@@ -58,6 +58,10 @@ _BUCKETS: Final = {
     "THIDUA_COMMIT_POINT_URL": "commit_point_url",
 }
 """The settings that lead to a log's other copies, and the secrets that hold them."""
+_ALREADY_AWAITING: Final = both(
+    "việc khôi phục đã chuyển sang chờ biên nhận; hãy dùng --receipts, hoặc --without-receipts nếu không mất mục nào",
+    "the recovery already awaits receipts; give --receipts, or --without-receipts if no entry was lost",
+)
 
 
 class KeysNeededError(RejectError):
@@ -269,6 +273,9 @@ def recover(
         )
         named, backup = _sort_paths(site, keys, backup)
         findings = Findings() if rehearse else _look_at(site)
+        is_awaiting = findings.mark is not None and findings.mark.stage == "awaiting"
+        if heartbeat_matches and is_awaiting and collected is None:
+            raise typer.BadParameter(_ALREADY_AWAITING, param_hint="--heartbeat-matches")
         if findings.is_whole and findings.settings is not None and not (backup or vault):
             if receipts is not None:
                 raise NotAwaitingError
@@ -484,8 +491,8 @@ def _ask_about_heartbeat(heartbeat: datetime) -> bool:
     time = moment.rpartition(" ")[2]
     # After the plan's question, a hurried operator would answer "y" to anything.
     question = both(
-        f"Máy cũ ghi vào điểm chốt mỗi phút, lần cuối lúc {moment}. Nếu máy hỏng hoặc dừng hẳn ngay sau lúc đó, hãy gõ {time}. Nếu máy còn chạy lâu hơn, nếu đã có người chạy commit-point disable, hoặc nếu không rõ, chỉ bấm Enter",
-        f"The old machine wrote to the commit point every minute, last at {moment}. If it was lost or stopped just after that, type {time}. If it ran on for longer, if somebody ran commit-point disable, or if you do not know, just press Enter",
+        f"Máy cũ ghi vào điểm chốt mỗi phút, lần cuối lúc {moment}. Nếu máy hỏng hoặc dừng hẳn ngay sau lúc đó, hãy gõ {time}. Nếu máy còn chạy lâu hơn, nếu đã có người chạy commit-point disable, hoặc nếu không rõ, hãy bấm Enter; khi đó trang sẽ đóng để chờ biên nhận của các cơ quan, và sổ ghi nhận có thể đã mất mục",
+        f"The old machine wrote to the commit point every minute, last at {moment}. If it was lost or stopped just after that, type {time}. If it ran on for longer, if somebody ran commit-point disable, or if you do not know, press Enter; the site then stays closed for the offices' receipts, and the log records a possible loss",
     )
     while True:
         answer = typer.prompt(localised(question), default="", show_default=False, err=True).strip()

@@ -156,6 +156,9 @@ def _first_steps(site: Installation, outcome: Outcome, surroundings: Surrounding
                 "Nếu đang bật thông báo thì hệ thống tự khởi động. Nếu không, hãy khởi động",
                 "If the notice is running, the system now starts by itself. Otherwise start it",
             )
+        if not site.is_started:
+            port = both("thêm --port nếu trước đây có dùng", "add --port if you used it")
+            start = concat(start, " (", port, ")")
         yield concat(start, f": {site.start}")
     if not outcome.may_have_lost:
         if outcome.has_older_addresses:

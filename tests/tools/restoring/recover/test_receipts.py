@@ -114,6 +114,8 @@ def test_only_a_notice_is_served_until_the_entries_are_back_with_their_first_tim
     status = new.admin("status")
     assert (status.returncode, "--receipts FOLDER" in status.stdout) == (1, True)
     receipts = ("--receipts", new.folder / "receipts")
+    too_late = recover(new, "--heartbeat-matches")
+    assert (too_late.returncode, "already awaits receipts" in too_late.stderr) == (2, True)
 
     plan = succeeded(recover(new, *receipts, typed="\n"))
     assert "go back with their first times: 2." in plan
