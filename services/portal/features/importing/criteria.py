@@ -1,7 +1,7 @@
 """The reader of a scoring table: criteria with their codes, headings, guidance and checked sums."""
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from decimal import Decimal
 from functools import cached_property, partial
@@ -134,8 +134,12 @@ class ParsedCriteria(NamedTuple):
     adjustment_items: tuple[AdjustmentItem, ...]
 
 
-def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> list[Table]:
-    """Return the tables of an upload that hold criteria. *is_unit* tells whether a heading is a unit's name."""
+def find_scoring_tables(
+    account: Account,
+    is_unit: Callable[[str], object],
+    aside: Mapping[int, Word | Problem] = frozendict(),
+) -> list[Table]:
+    """Return the tables that hold criteria, except in the grids set *aside*. *is_unit* tells whether a heading is a unit's name."""
 
     def refine(table: Table) -> None:
         settle_group_column(table)
@@ -143,7 +147,7 @@ def find_scoring_tables(account: Account, is_unit: Callable[[str], object]) -> l
             if any(map(is_unit, texts)):
                 table.meanings[column] = _SCORES.key
 
-    tables = find_tables(account, FIELDS, refine, is_part=is_sheet, harmless=HARMLESS)
+    tables = find_tables(account, FIELDS, refine, is_part=is_sheet, harmless=HARMLESS, aside=aside)
     for table in tables:
         split_columns(table)
     sheets = list(filter(is_sheet, tables))

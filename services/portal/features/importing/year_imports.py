@@ -18,6 +18,7 @@ from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.editor import OFFICER, YearEditor
 from services.portal.features.importing import criteria, targets
 from services.portal.features.importing.class_bands import class_changes, read_classes
+from services.portal.features.importing.other_clusters import sheets_to_set_aside
 from services.portal.features.importing.outline import (
     CODE,
     GUIDANCE,
@@ -28,6 +29,7 @@ from services.portal.features.importing.outline import (
 from services.portal.features.importing.preview import DraftChange, ImportKind, Preview
 from services.portal.features.importing.revised_criteria import keep_scored_criteria
 from services.portal.features.importing.score_layouts import (
+    KEYWORDS,
     PLAIN_COLUMNS,
     SIDES,
     ScoreLayouts,
@@ -251,8 +253,10 @@ def _table_changes(year: YearEditor, table: ScoringTableV5) -> list[DraftChange]
 
 
 def _preview_scoring_table(year: YearEditor, account: Account) -> Preview:
-    matcher = UnitMatcher(_named_members(year), keywords_of(criteria.FIELDS))
-    tables = criteria.find_scoring_tables(account, matcher.whole)
+    members = _named_members(year)
+    matcher = UnitMatcher(members, keywords_of(criteria.FIELDS))
+    aside = sheets_to_set_aside(account.grids, matcher, len(members), KEYWORDS)
+    tables = criteria.find_scoring_tables(account, matcher.whole, aside)
     _check_titles(year, tables)
     table = _read_table(year, CriteriaOutline.of_tables(tables)) if tables else None
     if table is None:
@@ -503,8 +507,8 @@ def _table_for_scores(
     elif not is_offered:
         account.ask(
             Problem(
-                "Năm này chưa có bảng chấm điểm. Cụm trưởng cần nhập bảng đó ở thẻ Quy chế trước.",
-                "This year has no scoring table yet. The chair must enter it on the Rules tab first.",
+                "Năm này chưa có bảng chấm điểm, và không lấy được bảng đó từ tệp này. Nếu đã chọn đúng tệp, Cụm trưởng cần nhập bảng đó ở thẻ Quy chế trước.",
+                "This year has no scoring table yet, and this file cannot supply it. If it is the right file, the chair must enter the table on the Rules tab first.",
             )
         )
         return None, False

@@ -162,7 +162,8 @@ def _bonuses_to_approve(year: YearEditor, column: ScoreColumn) -> list[tuple[Adj
     before, after = year.request.ledger.units, year.ledger.units
     bonuses = []
     for name, adjustment in column.adjustments.items():
-        if adjustment.given.value and units.awaits_approval(after, year.cycle, column.unit, name):
+        is_given = adjustment.given.value is not None
+        if is_given and units.awaits_approval(after, year.cycle, column.unit, name):
             # A correction of its date or reason makes an approval lapse, although the points stay.
             was_pending = units.awaits_approval(before, year.cycle, column.unit, name)
             if adjustment.given.key in year.draft or not was_pending:

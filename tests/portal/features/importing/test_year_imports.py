@@ -19,12 +19,13 @@ from tests.portal.features.workspace.office import (
     WITHOUT_TABLE,
     day,
     new_cluster,
+    scores,
     scoring_table,
     text_of,
 )
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import OpenDesk
-from tests.portal.support.table_files import docx, rows_of, xlsx
+from tests.portal.support.table_files import docx, rows_of, workbook_of, xlsx
 from tests.shared.excel.workbooks import edited, score_sheet, sheet_of
 from tests.support.clock import real_now
 from tests.support.paths import SEED
@@ -96,6 +97,27 @@ async def test_a_written_zero_in_a_bonus_column_turns_the_claim_down(office, tot
     _, changes = await import_into(office, "diem", xlsx(rows_of(sheet)))
     assert changes["tu-cham/AA/thuong-nhap-thay"] == "2"
     assert changes.get("cum-cham/AA/thuong-nhap-thay") == answer
+
+
+async def test_a_scoring_table_is_read_from_the_clusters_own_sheet(office):
+    def sheet(first, second, points):
+        return rows_of(
+            f"TT | Nội dung | Điểm chuẩn | {first} | {second}\n"
+            f"1 | Kế hoạch | {points}\n2 | Báo cáo | 30"
+        )
+
+    sheets = {"A": sheet("Xã Phú Lý", "Xã Trị An", 70), "B": sheet("Đơn vị AA", "Đơn vị BB", 60)}
+    _, changes = await import_into(office, "bang-diem", workbook_of(sheets))
+    assert float(json.loads(changes["quy-che/bang-diem"])["total"]) == 90
+
+
+async def test_the_authority_approves_the_zero_bonus_that_it_enters_for_the_chair(office):
+    table = json.loads(SET_UP["quy-che/bang-diem"]) | {"own_bonus_approval": True}
+    draft = SET_UP | {"quy-che/bang-diem": json.dumps(table), "diem/ngay-chot": day("20/11")}
+    draft |= scores(AA=(50, 30), BB=(55, 35)) | {"cum-cham/AA/thuong-nhap-thay": "0"}
+    draft |= scores("tu-cham", AA=(50, 30)) | {"tu-cham/AA/thuong-nhap-thay": "3"}
+    assert "bonus-approved" in await office.sign(draft | {"ngay-tu-cham/AA": day("10/11")})
+    assert await office.ranking() == ["BB 90", "AA 80"]
 
 
 async def test_scores_for_a_year_without_members_name_that_cause(office):
