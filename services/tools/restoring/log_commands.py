@@ -17,9 +17,9 @@ from services.tools.installation.stores import Stores
 from services.tools.log_access import print_result, run_with_log
 from services.tools.options import HOME, Archive, Home, PolicyFile, RedisUrl
 from services.tools.restoring.options import WithoutReceipts
+from services.tools.restoring.repair.archived_log import restore_archived_log
 from services.tools.restoring.repair.loss import Loss
 from services.tools.restoring.steps.clear_alarm import clear_archive_alarm
-from services.tools.restoring.steps.refilling import restore_archived_log
 from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
 from thidua.clock import WallClock, format_ms

@@ -11,7 +11,7 @@ from services.caretaker.health.polling import PAGES, HealthPoller
 from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.installation.suggestions import Installation
 from services.tools.monitoring import status
-from services.tools.restoring.recover.next_steps import Outcome
+from services.tools.restoring.steps.outcome import Outcome
 
 
 @pytest.fixture

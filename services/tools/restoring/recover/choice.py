@@ -23,7 +23,8 @@ from services.tools.restoring.recover.histories import (
 )
 from services.tools.restoring.recover.lost_keys import RestoredKeys
 from services.tools.restoring.recover.remains import DAMAGE, salvage_without_manifest
-from services.tools.restoring.recover.sources import Source, format_moment
+from services.tools.restoring.recover.sources import Source
+from services.tools.restoring.steps.moments import format_moment
 from thidua.cli.answers import note
 from thidua.cli.progress import progress_bar
 from thidua.clock import from_ms

@@ -38,8 +38,8 @@ from services.tools.restoring.recover.planning import Request, choose_vault_back
 from services.tools.restoring.recover.rehearsal_stores import stop_rehearsal, trust_certificates
 from services.tools.restoring.recover.second_place import find_place_below
 from services.tools.restoring.recover.settings_choice import choose_settings
-from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.repair.read_models import projected_position
+from services.tools.restoring.steps.moments import format_moment
 from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised

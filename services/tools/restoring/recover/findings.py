@@ -7,7 +7,7 @@ from typing import Final
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.tools.installation.new_log import SIGNING_SERVICES
-from services.tools.restoring.recover.next_steps import Outcome
+from services.tools.restoring.steps.outcome import Outcome
 from services.tools.restoring.steps.unfinished_restore import unfinished_position
 from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event

@@ -15,11 +15,11 @@ from services.tools.installation.key_files.log_key_trust import (
     find_signing_key,
 )
 from services.tools.restoring.recover.findings import ArchiveDamagedError, Findings, RedisPart
-from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.repair.lost_entries import (
     restore_lost_archive,
 )
 from services.tools.restoring.repair.read_models import delete_read_models_beyond
+from services.tools.restoring.steps.moments import format_moment
 from services.tools.restoring.steps.refilling import refill_redis
 from services.tools.restoring.steps.restore_files import NotEmptyError
 from thidua.cli.progress import progress_bar

@@ -18,7 +18,7 @@ from services.tools.restoring.recover.choice import (
     describe_unreadable,
 )
 from services.tools.restoring.recover.next_steps import list_keys
-from services.tools.restoring.recover.sources import format_moment
+from services.tools.restoring.steps.moments import format_moment
 from thidua.language import both, concat, join, labelled
 lazy from services.tools.installation.site_settings import SiteSettings
 lazy from services.tools.restoring.recover.findings import Findings

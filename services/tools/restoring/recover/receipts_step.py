@@ -18,7 +18,7 @@ from thidua.language import both, concat
 lazy from services.backups.verified_log import LogToRestore
 lazy from services.tools.installation.protocol import Installation
 lazy from services.tools.restoring.recover.consent import Consent
-lazy from services.tools.restoring.recover.next_steps import Outcome
+lazy from services.tools.restoring.steps.outcome import Outcome
 lazy from thidua.signing import SigningKey
 
 

@@ -4,7 +4,6 @@ import hashlib
 import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from datetime import datetime
 from pathlib import Path
 from typing import Final, Protocol
 
@@ -24,7 +23,6 @@ from services.backups.retention import BackupName
 from services.common.installation.home_folder import RECORD
 from services.tools.installation.place_layout import SCHEDULED
 from services.vault.backup import FILE as VAULT_FILE
-from thidua.clock import LOCAL
 from thidua.errors import RejectError
 from thidua.file_presence import exists, is_dir
 from thidua.language import both
@@ -175,8 +173,3 @@ def private_download_folder(parent: Path) -> Path:
     if exists(folder, follow_symlinks=False) and folder.lstat().st_uid != os.geteuid():
         raise RejectError(f"{folder}: " + both("thuộc người dùng khác", "belongs to another user"))
     return folder
-
-
-def format_moment(moment: datetime) -> str:
-    """Return a backup's time in Vietnam's zone, in a form that suits both languages."""
-    return f"{moment.astimezone(LOCAL):%d/%m/%Y %H:%M}"

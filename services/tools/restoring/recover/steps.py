@@ -21,7 +21,6 @@ from services.tools.installation.provisioning.secrets_folder import FOUNDING
 from services.tools.restoring.recover.consent import USUAL_REASON, Consent
 from services.tools.restoring.recover.findings import Findings, read_files, read_redis
 from services.tools.restoring.recover.next_steps import (
-    Outcome,
     describe_next_steps,
     describe_waiting,
 )
@@ -34,9 +33,10 @@ from services.tools.restoring.recover.own_log import (
 )
 from services.tools.restoring.recover.receipts_step import end_recovery
 from services.tools.restoring.recover.rehearsal_stores import temporary_stores
-from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.recover.surroundings import survey
 from services.tools.restoring.steps.backup_restore import format_contents, run_restore
+from services.tools.restoring.steps.moments import format_moment
+from services.tools.restoring.steps.outcome import Outcome
 from services.tools.restoring.steps.restore_files import chown_to_folder_owner
 from services.tools.restoring.steps.restored_access import is_known_to_be_closed
 from services.tools.restoring.steps.unfinished_restore import unfinished_position

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from services.backups.verified_log import NotRestoredError
 from services.common.installation.recovery_mark import AWAITING, COLLECT, RECOVERY_MARK
 from services.common.installation.suggestions import FOLDER, with_commands
-from services.tools.restoring.recover.next_steps import Outcome
-from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.repair.read_models import delete_read_models_beyond
+from services.tools.restoring.steps.moments import format_moment
+from services.tools.restoring.steps.outcome import Outcome
 from thidua.cli.terminal import echo
 from thidua.clock import from_ms
 from thidua.language import concat

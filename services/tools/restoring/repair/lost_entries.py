@@ -13,9 +13,9 @@ from services.tools.restoring.repair.archive_files import (
     newest_checkpoint,
     rebuild_tree,
 )
+from services.tools.restoring.repair.archived_log import restore_archived_log
 from services.tools.restoring.repair.loss import Loss
 from services.tools.restoring.repair.read_models import projected_position
-from services.tools.restoring.steps.refilling import restore_archived_log
 from thidua.language import both
 lazy from services.tools.installation.stores import Stores
 

@@ -5,31 +5,21 @@ import sys
 from collections import deque
 from collections.abc import Callable
 from contextlib import redirect_stdout
-from functools import partial
 from pathlib import Path
 from typing import Any
 
-from services.backups.verified_log import (
-    LogToRestore,
-    load_trust_policy,
-    verify_for_restore,
-)
-from services.common.installation.exits import exit_on_error
-from services.tools.installation.key_files.root_key import open_root_key
-from services.tools.log_access import print_result, run_with_log
+from services.backups.verified_log import LogToRestore
+from services.tools.log_access import run_with_log
 from services.tools.restoring.steps.committed_log import (
     configured_commit_point,
     fill_redis,
     read_committed_entries,
 )
 from services.tools.restoring.steps.restore_log import inspect_redis, restore
-from thidua.cli.terminal import echo
 from thidua.clock import WallClock
-from thidua.language import both
 from thidua.signing import SigningKey
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.commit_point import CommitPoint
-lazy from services.tools.restoring.repair.loss import Loss
 
 
 def refill_redis(
@@ -109,47 +99,3 @@ def _restore_from_commit_point(
 
     with redirect_stdout(sys.stderr):
         return asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))
-
-
-def restore_archived_log(
-    archive: Path,
-    redis_url: str | None,
-    home: Path,
-    loss: Loss,
-    *,
-    policy: Path | None = None,
-    root_key: Path | None = None,
-) -> None:
-    """Verify *archive*, write the entries that Redis lacks, and print the result. Exit with a message if that fails."""
-    with exit_on_error():
-        restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
-        origin = restoration.origin
-        key = None
-        # Otherwise the record of the restore follows the entries that are put back.
-        if not loss.awaits_receipts(origin):
-            with open_root_key(home, root_key) as path:
-                key = restoration.load_root_key(path)
-        give_up_after = partial(loss.give_up_after, origin)
-        result, has_commit_point = refill_redis(
-            restoration, archive, loss.reason, key, home, redis_url, give_up_after
-        )
-    print_result(
-        result,
-        both(
-            f"Đã ghi lại {result['written']} mục; sổ đến vị trí {result['position']}. Sự kiện chưa được xét: {result['unjudged']}.",
-            f"Restored {result['written']} entries; the log ends at position {result['position']}. Events left unjudged: {result['unjudged']}.",
-        ),
-    )
-    if not result["written"]:
-        echo(both("Sổ đã đủ, không ghi gì.", "The log is complete, nothing was written."), err=True)
-    elif not has_commit_point and loss.awaits_receipts(origin):
-        with exit_on_error():
-            loss.await_receipts(origin)
-    elif not has_commit_point and not result["announced"]:
-        echo(
-            both(
-                "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo.",
-                "The authority must now publish log-restored from its desk; until then every page shows a warning.",
-            ),
-            err=True,
-        )
