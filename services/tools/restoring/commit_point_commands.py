@@ -2,9 +2,8 @@
 
 import asyncio
 import shlex
-import sys
 from collections.abc import Iterator
-from contextlib import ExitStack, closing, redirect_stdout
+from contextlib import ExitStack, closing
 from dataclasses import asdict
 from pathlib import Path
 from typing import Annotated, Any
@@ -47,6 +46,7 @@ from services.tools.restoring.steps.committed_log import (
     read_committed_entries,
     require_commit_point,
 )
+from services.tools.restoring.steps.service_logs import only_warnings
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.cli.help import command_help
 from thidua.language import both, concat, labelled
@@ -217,7 +217,7 @@ def disable(
                 )
             return asdict(departure)
 
-        with redirect_stdout(sys.stderr):
+        with only_warnings():
             document = asyncio.run(run_with_log(redis_url, origin, leave))
         document["local_backups"] = False
         if installation is not None:

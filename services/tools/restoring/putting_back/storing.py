@@ -1,9 +1,7 @@
 """Reading the end of a restored log from its stores, and writing the entries that end the recovery."""
 
 import asyncio
-import sys
 from collections.abc import Awaitable, Callable
-from contextlib import redirect_stdout
 
 from services.backups.redis_state import take_snapshot
 from services.backups.verified_log import NotRestoredError
@@ -15,6 +13,7 @@ from services.tools.restoring.steps.committed_log import (
 )
 from services.tools.restoring.steps.redis_snapshot import restore_pending_events
 from services.tools.restoring.steps.restore_log import RedisContents, restore, running_services
+from services.tools.restoring.steps.service_logs import only_warnings
 from thidua.contracts import SERVICES
 lazy from services.backups.redis_state import RedisSnapshot
 lazy from services.backups.verified_log import LogToRestore
@@ -72,6 +71,5 @@ async def _empty_inboxes(redis: RedisLog) -> None:
 
 
 def _run[T](log: LogToRestore, redis_url: str, work: Callable[[RedisLog], Awaitable[T]]) -> T:
-    # Keep the services' log output out of the plan.
-    with redirect_stdout(sys.stderr):
+    with only_warnings():
         return asyncio.run(run_with_log(redis_url, log.origin, work))

@@ -76,6 +76,8 @@ def describe_next_steps(
             "Sổ không mất mục nào, nên không ai phải gửi lại.",
             "No entry was lost, so nobody resends.",
         )
+    elif outcome.has_ended:
+        yield both("Đã xong việc chờ biên nhận.", "The wait for receipts has ended.")
     if steps:
         yield both("VIỆC CẦN LÀM TIẾP", "WHAT REMAINS TO DO")
     for number, step in enumerate(steps, 1):

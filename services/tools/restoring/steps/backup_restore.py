@@ -1,9 +1,8 @@
 """The restore of a backup: verifying it, comparing it with the witnesses, and writing it."""
 
 import asyncio
-import sys
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import ExitStack, redirect_stdout
+from contextlib import ExitStack
 from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -73,6 +72,7 @@ from services.tools.restoring.steps.restore_files import (
 from services.tools.restoring.steps.restore_log import inspect_redis, validate_reason
 from services.tools.restoring.steps.restore_log import restore as write_log
 from services.tools.restoring.steps.restored_access import restored_mode
+from services.tools.restoring.steps.service_logs import only_warnings
 from services.tools.restoring.steps.stored_data import move_keys_aside
 from services.tools.restoring.steps.unfinished_restore import (
     begin_restore,
@@ -232,10 +232,9 @@ def run_restore(
             replaces_log,
             is_commit_point_whole and not is_closed,
         )
-        # Keep the services' log output out of the command's result.
         with (
             progress_bar(both("Khôi phục", "restoring"), quiet=as_json),
-            redirect_stdout(sys.stderr),
+            only_warnings(),
         ):
             result = asyncio.run(plan.run())
     if backup is not None and not is_rehearsal:

@@ -1,10 +1,8 @@
 """Filling an empty Redis from the archive or the commit point."""
 
 import asyncio
-import sys
 from collections import deque
 from collections.abc import Callable
-from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +14,7 @@ from services.tools.restoring.steps.committed_log import (
     read_committed_entries,
 )
 from services.tools.restoring.steps.restore_log import inspect_redis, restore
+from services.tools.restoring.steps.service_logs import only_warnings
 from thidua.clock import WallClock
 from thidua.signing import SigningKey
 from thidua_server.redis_log.redis_log import RedisLog
@@ -97,5 +96,5 @@ def _restore_from_commit_point(
             "unjudged": 0,
         }
 
-    with redirect_stdout(sys.stderr):
+    with only_warnings():
         return asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))

@@ -120,7 +120,9 @@ def test_only_a_notice_is_served_until_the_entries_are_back_with_their_first_tim
     plan = succeeded(recover(new, *receipts, typed="\n"))
     assert "go back with their first times: 2." in plan
     assert httpx.get(new.url).status_code == 503
-    succeeded(recover(new, *receipts, typed="y\n"))
+    ended = recover(new, *receipts, typed="y\n")
+    assert "The wait for receipts has ended." in succeeded(ended)
+    assert "[info" not in ended.stderr
 
     wait_until(lambda: "Ctrl-C" in new.output(), new.output)
     assert {at: entry(new.url, at) for at in lost.entries} == lost.entries
